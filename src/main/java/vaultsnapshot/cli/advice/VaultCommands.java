@@ -19,6 +19,11 @@ public record VaultCommands(String address) {
     return line("delete", namespace, item);
   }
 
+  public Optional<String> destroySecretId(String namespace, FullPath role, String accessor) {
+    return line("write", namespace, role.resolve("/secret-id-accessor/destroy"))
+        .map(command -> command + " secret_id_accessor=" + SafeText.word(accessor));
+  }
+
   /** Returns nothing if {@code vault} would take the path for another, or for an option. */
   private Optional<String> line(String command, String namespace, FullPath item) {
     return Optional.of(item.typedIn(namespace))

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * The {@code vault} commands that take back what no {@code undo} does: KV v2 values in a run
- * without snapshots, and logins that a run created.
+ * without snapshots, and the logins and secret IDs that a run brought back.
  */
 final class ManualRevert {
   /**
@@ -165,7 +165,9 @@ final class ManualRevert {
   RevertInstructions after(Set<FullPath> sent, Set<FullPath> confirmed, Optional<RevertStep> undo) {
     return new RevertInstructions(
         List.of(
-            undo.orElseGet(() -> rollbacks(confirmed::contains)), deletions(confirmed::contains)),
+            destructions(sent::contains),
+            undo.orElseGet(() -> rollbacks(confirmed::contains)),
+            deletions(confirmed::contains)),
         undo.isPresent() ? List.of() : otherValues(sent::contains, confirmed::contains),
         otherAccess(sent::contains, confirmed::contains));
   }
@@ -173,13 +175,37 @@ final class ManualRevert {
   /** Returns the instructions for the whole plan, except to delete what it may never create. */
   RevertInstructions planned(Optional<RevertStep> undo) {
     return new RevertInstructions(
-        List.of(undo.orElseGet(() -> rollbacks(_ -> true))),
+        List.of(destructions(_ -> true), undo.orElseGet(() -> rollbacks(_ -> true))),
         undo.isPresent() ? List.of() : otherValues(_ -> true, _ -> true),
         otherAccess(_ -> true, _ -> false));
   }
 
   boolean createsLogins() {
     return !deletions(_ -> true).commands().isEmpty();
+  }
+
+  /**
+   * Comes before the {@code undo}, which can widen a role's policies. A role that the run created
+   * or replaced takes its secret IDs with it.
+   */
+  private RevertStep destructions(Predicate<FullPath> mayBeWritten) {
+    return new RevertStep(
+        "If this run was a mistake, first destroy the secret IDs that it revived. This doesn't ask, and doesn't revoke their tokens:",
+        changes(mayBeWritten)
+            .filter(change ->
+                change.action() == PlannedChange.Action.UPDATE && change.revivesSecretIds())
+            .flatMap(this::destructionsIn)
+            .toList());
+  }
+
+  private Stream<String> destructionsIn(PlannedChange role) {
+    String namespace = source.map(mounts -> mounts.namespaceOf(role.path().text())).orElse("");
+    return role.access().stream()
+        .flatMap(access -> access.secretIds().stream())
+        .flatMap(secretId ->
+            vault
+                .destroySecretId(namespace, role.writtenPaths().getFirst(), secretId.accessor())
+                .stream());
   }
 
   private RevertStep deletions(Predicate<FullPath> isWritten) {

@@ -135,6 +135,15 @@ final class ItemMerge {
     return old.withoutSecretIds(lost);
   }
 
+  /** Destroying the secret IDs that a run revived is part of its revert, and not later work. */
+  private static StoredItem withoutDestroyedAdditions(
+      StoredItem old, StoredItem to, StoredItem now) {
+    Set<String> destroyed = new HashSet<>(to.secretIdKeys(_ -> true));
+    destroyed.removeAll(old.records().keySet());
+    destroyed.removeAll(now.records().keySet());
+    return to.withoutSecretIds(destroyed);
+  }
+
   private static Set<String> serialsIn(JsonObject revocationList) {
     return Json.objectOrEmpty(revocationList, "serials").keySet();
   }
@@ -199,7 +208,8 @@ final class ItemMerge {
             .anyMatch(account ->
                 !rulesOf(old).differing(account.others(), old.fields(), to.fields()).isEmpty());
     boolean oldCredentials =
-        credentials.reverts(item, to, now.get()) && (touchedCredentials || touchedAccount);
+        credentials.reverts(item, withoutDestroyedAdditions(old, to, now.get()), now.get())
+            && (touchedCredentials || touchedAccount);
     FieldMerge.Result result =
         old.source().isOfAuthMethod()
             ? FieldMerge.ofLogin(

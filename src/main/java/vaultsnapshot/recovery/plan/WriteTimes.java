@@ -12,4 +12,8 @@ import java.util.List;
  */
 public record WriteTimes(List<Instant> all, boolean areOutside) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);
+
+  public boolean arePartlyOutside(TimeWindow window) {
+    return all().stream().anyMatch(window::excludes) && !all().stream().allMatch(window::excludes);
+  }
 }

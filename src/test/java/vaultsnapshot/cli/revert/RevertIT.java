@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -903,6 +904,30 @@ final class RevertIT {
     return Json.texts(
         vault.logIn("auth/robots/login", "{'role_id':'ci','secret_id':%s}".formatted(secretId)),
         "policies");
+  }
+
+  @Test
+  void instructionsDestroyOnlyRevivedSecretIdsAndThenRevertTheRoleId() throws Exception {
+    String role = "auth/leak/role/ci";
+    vault.enable("auth/leak", "approle");
+    vault.write(role, "{'role_id':'leaked','token_policies':'narrow'}");
+    JsonElement leaked = vault.write(role + "/secret-id", "{}").get("secret_id");
+    JsonElement lasting = vault.write(role + "/secret-id", "{}").get("secret_id");
+    String from = vault.snapshot();
+    vault.write(role + "/secret-id/destroy", "{'secret_id':%s}", leaked);
+    vault.write(role, "{'role_id':'new','token_policies':'admin'}");
+    Result run =
+        vault.recover(
+            new TestCommandLine(variables), from, role, "--overwrite", "--old-credentials");
+
+    PastedVaultCommands.run(instructions(), variables);
+    revert(run, 0);
+
+    Function<JsonElement, JsonObject> logIn =
+        id -> vault.logIn("auth/leak/login", "{'role_id':'new','secret_id':%s}".formatted(id));
+    assertThat(instructions()).containsSubsequence("first destroy", "To revert this run");
+    assertThat(Json.texts(logIn.apply(lasting), "policies")).contains("admin");
+    assertThatThrownBy(() -> logIn.apply(leaked)).hasMessageContaining("invalid");
   }
 
   @ParameterizedTest

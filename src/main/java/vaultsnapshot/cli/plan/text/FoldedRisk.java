@@ -7,9 +7,11 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.TimeWindow;
 
 /** The risks that only a row's details show. A shortened plan cuts those, so it lists these. */
 enum FoldedRisk {
+  OUTSIDE("Also reverts writes outside your times"),
   SEVERAL_WRITES("Reverts more than one write"),
   CREDENTIALS("Replaces current passwords or keys"),
   SECRET_IDS("Makes secret IDs valid again"),
@@ -22,9 +24,11 @@ enum FoldedRisk {
     this.label = label;
   }
 
-  private boolean appliesTo(PlannedChange change) {
+  private boolean appliesTo(PlannedChange change, TimeWindow window) {
     return switch (this) {
-      case SEVERAL_WRITES -> change.has(SideEffect.REVERTS_WRITES);
+      case OUTSIDE -> change.writeTimes().arePartlyOutside(window);
+      case SEVERAL_WRITES ->
+          change.has(SideEffect.REVERTS_WRITES) || change.writeTimes().all().size() > 1;
       case CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
       case SECRET_IDS -> change.revivesSecretIds();
       case DESTROYED_VALUES -> change.has(SideEffect.FROM_DESTROYED_VERSION);
@@ -40,7 +44,7 @@ enum FoldedRisk {
   private Optional<String> lineFor(PlanReport report) {
     List<String> paths =
         report.plan().changes().stream()
-            .filter(this::appliesTo)
+            .filter(change -> appliesTo(change, report.window()))
             .map(change -> report.suggestions().path(change.path()))
             .toList();
     return paths.isEmpty()

@@ -23,6 +23,8 @@ final class RowGroup {
   /** The most item names that a group lists. */
   private static final int MAX_NAMES = 1_000;
 
+  private static final int MAX_EDIT_LINES = 3;
+
   enum Detail {
     NAMES,
     SUMMARIES,
@@ -168,7 +170,11 @@ final class RowGroup {
                 rows.stream().anyMatch(Row::pause)));
     line.append("  ").append(Amounts.count(size(), noun));
     int room = layout.width() - line.length() - ", each ...:".length();
-    if (!shared.isEmpty() && room > 0) {
+    // What the rows change can matter more than their names, such as a policy that they gain.
+    List<Line> edit = Line.wrap(Row.DETAILS, "each " + shared, Colour.NONE, layout);
+    boolean editFollows =
+        count > 0 && !shared.isEmpty() && shared.length() > room && edit.size() <= MAX_EDIT_LINES;
+    if (!shared.isEmpty() && room > 0 && !editFollows) {
       line.append(", each ")
           .append(shared.length() <= room ? shared : shared.substring(0, room) + "...");
     }
@@ -186,6 +192,9 @@ final class RowGroup {
       }
     }
     lines.add(new Line(line.toString(), marker.colour));
+    if (editFollows) {
+      lines.addAll(edit);
+    }
     return lines;
   }
 }

@@ -229,9 +229,7 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
     if (change.writeTimes().areOutside() && change.isIrreversible()) {
       notes.add(Times.outside(report.window()));
     }
-    List<Instant> written = change.writeTimes().all();
-    if (written.stream().anyMatch(report.window()::excludes)
-        && !written.stream().allMatch(report.window()::excludes)) {
+    if (change.writeTimes().arePartlyOutside(report.window())) {
       notes.add("also reverts what was written " + Times.outside(report.window()));
     }
     if (change.access().isPresent() && change.isIrreversible()) {

@@ -10,12 +10,14 @@ import static vaultsnapshot.cli.plan.SamplePlans.report;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +43,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.GoldenFile;
 
@@ -273,6 +276,33 @@ final class PlanRendererTest {
             "shortened",
             "Reverts more than one write: secret/125\n",
             "Replaces current passwords or keys: secret/150\n");
+  }
+
+  @Test
+  void shortenedUndoNamesALaterWriteAndEachGrantedPolicy() {
+    FieldDiff policies =
+        new FieldDiff.Members(
+            "token_policies", List.of("wide"), List.of("narrow", "payments-admin"));
+    PlannedChange secret =
+        change(Action.UPDATE, "secret/rotated")
+            .with(
+                new WriteTimes(
+                    Stream.of("13:41", "13:50")
+                        .map(time -> Instant.parse("2026-12-24T" + time + ":00Z"))
+                        .toList(),
+                    false));
+    PlannedChange[] changes =
+        Stream.concat(
+                Stream.of(secret),
+                IntStream.range(0, 50)
+                    .mapToObj(i -> change(Action.UPDATE, "auth/userpass/users/" + i, policies)))
+            .toArray(PlannedChange[]::new);
+
+    assertThat(Line.join(screen(report(Operation.UNDO, plan(changes)))))
+        .contains(
+            "+payments-admin",
+            "outside your times: secret/rotated\n",
+            "more than one write: secret/rotated\n");
   }
 
   @Test
