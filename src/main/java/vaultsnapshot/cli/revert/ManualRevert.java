@@ -99,7 +99,7 @@ final class ManualRevert {
         commands,
         List.of(
             "If several mistaken runs overwrote a secret, use only the earliest run's rollback for it. Each rollback adds a version, so max_versions could evict the one that you need.",
-            "Don't roll back after a restore, or if the secret's metadata was deleted since. Vault then reuses version numbers for other values."));
+            "Don't roll back if the whole cluster was restored, or if the secret's metadata was deleted since. Vault then reuses version numbers for other values."));
   }
 
   private Optional<String> rollback(PlannedChange change) {

@@ -102,7 +102,6 @@ public final class NoticeTexts {
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
               + firstPaths(note);
-
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
               .formatted(note.count(0, "unexpired token"));
@@ -113,7 +112,7 @@ public final class NoticeTexts {
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
               .formatted(note.paths(), note.includingOthers());
       case RESTRICTIONS_MISSING ->
-          "Warning: This plan recreates logins without the entities that disabled them or gave them a deny rule: %s. Recover those entities too, or the logins can gain access."
+          "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
               .formatted(firstPaths(note));
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."

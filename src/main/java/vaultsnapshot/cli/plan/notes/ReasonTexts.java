@@ -180,7 +180,7 @@ public final class ReasonTexts {
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
           "To revert both the settings and the password or key, " + withOldCredentials(note);
       case BOUND_TO_REVIVED_SECRET_IDS ->
-          "To revert it, destroy those secret IDs, and then repeat this 'undo':"
+          "To revert it, repeat this 'undo' after you destroy those secret IDs:"
               + destroySecretIds(note);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "

@@ -134,7 +134,7 @@ public record PlanRenderer(
     }
     List<Line> footer =
         join(
-            warnings(FoldedRisk.describe(report)),
+            warnings(ShortenedPlanRisk.describe(report)),
             notices(Caveats.BRIEF),
             oldCredentials(Caveats.BRIEF),
             totals(Caveats.BRIEF));

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
 
 /** The risks that only a row's details show. A shortened plan cuts those, so it lists these. */
-enum FoldedRisk {
+enum ShortenedPlanRisk {
   OUTSIDE("Also reverts writes outside your times"),
   SEVERAL_WRITES("Reverts more than one write"),
   CREDENTIALS("Replaces current passwords or keys"),
@@ -20,7 +20,7 @@ enum FoldedRisk {
 
   private final String label;
 
-  FoldedRisk(String label) {
+  ShortenedPlanRisk(String label) {
     this.label = label;
   }
 
