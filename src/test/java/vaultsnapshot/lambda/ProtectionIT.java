@@ -120,16 +120,17 @@ final class ProtectionIT {
   }
 
   @Test
-  void dropBeforeAManualSnapshotIsInTheNextMetric() {
+  void dropBeforeAManualBackupIsReportedOnce() {
     cluster.openBao().admin().post("sys/mounts/large", Json.of("type", "kv"));
     cluster.openBao().admin().post("large/a", Json.of("value", "x".repeat(500_000)));
     backUp(now.minusSeconds(60));
     cluster.openBao().admin().delete("large/a");
-    function.answer(Events.labelled("between"));
+    LoggedInvocation.by(function, Events.labelled("between"));
+    assertThat(function.newestMetrics().get("SizeDropPercent").getAsInt()).isGreaterThan(80);
 
     LoggedInvocation.by(function, Events.scheduledAt(Instant.now().plusSeconds(1)));
 
-    assertThat(function.newestMetrics().get("SizeDropPercent").getAsInt()).isGreaterThan(80);
+    assertThat(function.newestMetrics().get("SizeDropPercent").getAsInt()).isLessThan(5);
   }
 
   @Test

@@ -45,6 +45,11 @@ public record RunDependencies(
    */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
 
+  /** Returns whether the CLI runs the backup. The function reads its secret from AWS instead. */
+  boolean isInCli() {
+    return secrets instanceof SecretSource.Given;
+  }
+
   /** Returns a Vault client for the cluster. The caller closes it. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
     return new VaultClient(
@@ -61,7 +66,7 @@ public record RunDependencies(
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {
     VaultSession session = vault.login(node, login);
-    return login instanceof Login.Token(Secret token) && !(secrets instanceof SecretSource.Given)
+    return login instanceof Login.Token(Secret token) && !isInCli()
         ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
         : session;
   }

@@ -175,7 +175,13 @@ final class Transfer {
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
     Optional<RetentionDays> days = run.catalog().bucket().settings().retentionDays();
     Map<String, String> metadata =
-        ObjectMetadata.of(run.requestId(), download.node(), download.takenAt(), previous, days);
+        ObjectMetadata.of(
+            run.requestId(),
+            download.node(),
+            download.takenAt(),
+            previous,
+            days,
+            run.dependencies().isInCli());
     return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
   }
 

@@ -31,6 +31,9 @@ public final class ObjectMetadata {
   public static final String TOOL_VERSION = "tool-version";
   public static final String RETENTION_DAYS = "retention-days";
 
+  private static final String TAKEN_BY = "taken-by";
+  private static final String FUNCTION = "function";
+
   private ObjectMetadata() {}
 
   /**
@@ -39,13 +42,15 @@ public final class ObjectMetadata {
    * @param requestId the ID of the backup run, which in Lambda is the request ID
    * @param previous the newest snapshot that is already stored
    * @param days the current retention settings, which later backups compare with their own
+   * @param inCli whether the CLI takes the snapshot, rather than the function
    */
   public static Map<String, String> of(
       String requestId,
       ActiveNode node,
       Instant takenAt,
       Optional<BucketObject> previous,
-      Optional<RetentionDays> days) {
+      Optional<RetentionDays> days,
+      boolean inCli) {
     Map<String, String> metadata = new LinkedHashMap<>();
     metadata.put(BucketObject.RUN_ID, requestId);
     metadata.put(CLUSTER_ID, node.clusterId());
@@ -63,10 +68,16 @@ public final class ObjectMetadata {
         .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
+    metadata.put(TAKEN_BY, inCli ? "cli" : FUNCTION);
     days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
     // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
     return metadata;
+  }
+
+  /** Returns whether the function took the snapshot. Releases up to 0.10 didn't record that. */
+  static boolean isFromFunction(BucketObject stored) {
+    return text(stored, TAKEN_BY).equals(Optional.of(FUNCTION));
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */

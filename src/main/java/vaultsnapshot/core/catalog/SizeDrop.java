@@ -4,6 +4,7 @@ import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.s3.BucketObject;
@@ -11,12 +12,15 @@ import vaultsnapshot.core.telemetry.Log;
 
 /** Compares the size of a snapshot with the previous one. */
 public final class SizeDrop {
+  /** How many manual snapshots in a row are searched for one that the function took. */
+  private static final int MAX_SEARCHED = 20;
+
   private SizeDrop() {}
 
   /**
-   * Returns the percentage by which the snapshot is smaller than the previous snapshot. A scheduled
-   * snapshot is also compared with the previous scheduled one, and the larger drop counts, because
-   * a snapshot that the CLI took in between published no metric. A failed read only logs a warning,
+   * Returns the percentage by which the snapshot is smaller than the previous snapshot. The CLI
+   * publishes no metric, so if it took the previous snapshot, this one is also compared with the
+   * function's last snapshot, and the larger drop counts. A failed read only logs a warning,
    * because the backup itself succeeded.
    *
    * @return the percentage; empty if there is no previous snapshot, or its size can't be read
@@ -28,30 +32,47 @@ public final class SizeDrop {
       return Optional.empty();
     }
     Optional<Long> drop = compare(receipt, previous.get(), catalog, log);
-    Optional<SnapshotName> scheduled =
-        catalog.name(receipt.object().key()).filter(name -> !name.manual());
-    if (scheduled.isEmpty() || !previous.get().manual()) {
+    if (isFromFunction(previous.get(), catalog)) {
       return drop;
     }
-    Optional<SnapshotName> earlier = scheduledBefore(scheduled.get(), catalog, log);
+    Optional<SnapshotName> earlier = lastOfFunctionBefore(previous.get(), catalog, log);
     return earlier.isEmpty()
         ? drop
         : Stream.concat(drop.stream(), compare(receipt, earlier.get(), catalog, log).stream())
             .max(Long::compare);
   }
 
-  private static Optional<SnapshotName> scheduledBefore(
+  private static Optional<SnapshotName> lastOfFunctionBefore(
       SnapshotName name, SnapshotCatalog catalog, Log log) throws InterruptedException {
+    List<SnapshotName> newestFirst;
     try {
-      return catalog.list().stream()
-          .map(ListedSnapshot::name)
-          .filter(each -> !each.manual() && each.scheduledAt().isBefore(name.scheduledAt()))
-          .findFirst();
+      newestFirst =
+          catalog.list().stream()
+              .map(ListedSnapshot::name)
+              .filter(each -> SnapshotName.OLDEST_FIRST.compare(each, name) < 0)
+              .toList();
     } catch (IOException failure) {
       log.warn(
-          "Skipped the size comparison with the previous scheduled snapshot, because the bucket can't be listed.",
+          "Skipped the size comparison with the function's last snapshot, because the bucket can't be listed.",
           failure);
       return Optional.empty();
+    }
+    for (SnapshotName each : newestFirst.stream().limit(MAX_SEARCHED).toList()) {
+      if (isFromFunction(each, catalog)) {
+        return Optional.of(each);
+      }
+    }
+    return newestFirst.stream().filter(each -> !each.manual()).findFirst();
+  }
+
+  private static boolean isFromFunction(SnapshotName name, SnapshotCatalog catalog)
+      throws InterruptedException {
+    try {
+      return !name.manual()
+          || catalog.find(name).filter(ObjectMetadata::isFromFunction).isPresent();
+    } catch (IOException unreadable) {
+      // Reporting a drop twice is better than missing it.
+      return false;
     }
   }
 

@@ -29,6 +29,7 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.secret.SecretSource;
 import vaultsnapshot.core.secret.SecretStore;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.check.SetupCheck;
@@ -149,6 +150,15 @@ public final class BackupFixture implements AutoCloseable {
     return new Backup(dependencies()).run(request, deadline, deadline.plusSeconds(20));
   }
 
+  /** Runs a backup as the CLI does, which is given its Vault credentials. */
+  public Receipt runInCli(BackupRequest request)
+      throws IOException, BackupException, InterruptedException {
+    Instant deadline = Instant.now().plus(timeLimit);
+    SecretSource given = new SecretSource.Given(secretStore().read(deadline));
+    return new Backup(dependencies(given, InstantSource.system()))
+        .run(request, deadline, deadline.plusSeconds(20));
+  }
+
   /** Runs a backup that must fail. */
   public BackupException failure(BackupRequest request) {
     return catchThrowableOfType(BackupException.class, () -> run(request));
@@ -195,14 +205,27 @@ public final class BackupFixture implements AutoCloseable {
     vault.close();
   }
 
+  private SecretStore secretStore() {
+    return new SecretStore(secrets, "vault/production");
+  }
+
   private RunDependencies dependencies() throws IOException {
+    return dependencies(InstantSource.system());
+  }
+
+  /** Returns what the function needs for a backup, with this clock. */
+  public RunDependencies dependencies(InstantSource clock) throws IOException {
+    return dependencies(secretStore(), clock);
+  }
+
+  private RunDependencies dependencies(SecretSource source, InstantSource clock)
+      throws IOException {
     Problems problems = new Problems();
     Settings read = Settings.read(new Environment(variables, problems));
     problems.throwIfAny("settings");
-    InstantSource clock = InstantSource.system();
     return new RunDependencies(
         read,
-        new SecretStore(secrets, "vault/production"),
+        source,
         bucket.catalog(),
         buffers,
         Log.to(new PrintStream(output, true, StandardCharsets.UTF_8), clock),

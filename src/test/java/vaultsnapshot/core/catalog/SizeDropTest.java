@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.event.BackupRequest;
@@ -57,12 +58,49 @@ final class SizeDropTest {
     assertThat(drop(first)).isEmpty();
   }
 
+  /** After a cleanup, the function's first backup reports the drop, and no later one does. */
+  @ParameterizedTest
+  @CsvSource({
+    "function scheduled, true false",
+    "cli scheduled, true",
+    "cli cli scheduled scheduled, true false",
+    "cli function scheduled, true false",
+    "function cli scheduled, true false",
+    "function function, true false"
+  })
+  void dropIsReportedOnce(String backups, String reported) throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
+    List<String> found = new ArrayList<>();
+    int hour = 10;
+    for (String kind : backups.split(" ", -1)) {
+      String time = hour++ + ":00";
+      if (kind.equals("cli")) {
+        backUpByHand(time);
+      } else {
+        BackupRequest scheduled = BackupFixture.scheduled("2026-11-22T" + time + ":00Z");
+        Receipt receipt = backup.run(kind.equals("function") ? manual(time) : scheduled);
+        found.add(String.valueOf(drop(receipt).orElseThrow() > 30));
+      }
+    }
+    assertThat(String.join(" ", found)).isEqualTo(reported);
+  }
+
   @Test
-  void manualSnapshotHidesNoDropFromTheNextScheduledOne() throws Exception {
+  void manySnapshotsOfTheCliHideNoDrop() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
+    for (int minute = 10; minute < 40; minute++) {
+      bucket.put("prod/20261122T03" + minute + "00Z-by-hand.snap", new byte[1], Map.of());
+    }
+    Receipt next = backup.run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    assertThat(drop(next).orElseThrow()).isGreaterThan(90);
+  }
+
+  @Test
+  void unreadableManualSnapshotHidesNoDrop() throws Exception {
     vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
     backUpByHand("03:20");
-    assertThat(drop(backUpByHand("03:40"))).contains(0L);
     Receipt next = backup.run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    bucket.refusing(1, FakeBucket.HEAD, 403, "AccessDenied");
     assertThat(drop(next).orElseThrow()).isGreaterThan(90);
   }
 
@@ -78,14 +116,18 @@ final class SizeDropTest {
     assertThat(log.toString(StandardCharsets.UTF_8)).contains("can't be listed");
   }
 
-  private Receipt backUpByHand(String time) throws Exception {
-    return backup.run(
-        new BackupRequest(
-            BackupRequest.Action.BACKUP,
-            Instant.parse("2026-11-22T" + time + ":00Z"),
-            Optional.empty(),
-            Optional.of("by-hand"),
-            "cli"));
+  private void backUpByHand(String time) throws Exception {
+    // A user may have exported this variable for 'list'.
+    backup.with("RETENTION_DAYS", "2,14,60,400").runInCli(manual(time));
+  }
+
+  private static BackupRequest manual(String time) {
+    return new BackupRequest(
+        BackupRequest.Action.BACKUP,
+        Instant.parse("2026-11-22T" + time + ":00Z"),
+        Optional.empty(),
+        Optional.of("by-hand"),
+        "manual");
   }
 
   /** The run that wrote the receipt may have ended before it reported the drop. */
