@@ -30,9 +30,6 @@ public record BucketCheck(Bucket bucket) {
   private static final String APPLY =
       " If the stack created the bucket, deploy the current template, and revert any changes made outside the stack. CloudFormation's drift detection lists them. If you use your own bucket, configure it as docs/setup/existing-bucket.md describes.";
 
-  /** The IAM condition key by which the bucket policy's Deny statements exempt administrators. */
-  private static final String ADMINISTRATORS = "aws:PrincipalArn";
-
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
   private static final int NONCURRENT_DAYS = 7;
 
@@ -199,17 +196,17 @@ public record BucketCheck(Bucket bucket) {
         || !policy.deniesPlainHttp("s3:PutObject", snapshot)) {
       missing.add("unencrypted (non-TLS) requests");
     }
-    if (!policy.denies("s3:PutObject", snapshot, "s3:if-none-match")) {
+    if (!policy.deniesOverwriting(snapshot)) {
       missing.add("overwriting snapshots");
     }
     if (settings.onlyAdministratorsDelete()
-        && !(policy.denies("s3:DeleteObjectVersion", snapshot, ADMINISTRATORS)
-            && policy.denies("s3:PutObjectTagging", snapshot, ADMINISTRATORS)
-            && policy.denies("s3:PutLifecycleConfiguration", arn, ADMINISTRATORS))) {
+        && !(policy.denies("s3:DeleteObjectVersion", snapshot)
+            && policy.denies("s3:PutObjectTagging", snapshot)
+            && policy.denies("s3:PutLifecycleConfiguration", arn))) {
       missing.add("deletion by principals that aren't in the stack parameter AdministratorArns");
     } else if (settings.onlyAdministratorsDelete()
-        && !(policy.denies("s3:DeleteObjectTagging", snapshot, ADMINISTRATORS)
-            && policy.denies("s3:DeleteObjectVersionTagging", snapshot, ADMINISTRATORS))) {
+        && !(policy.denies("s3:DeleteObjectTagging", snapshot)
+            && policy.denies("s3:DeleteObjectVersionTagging", snapshot))) {
       missing.add("removal of retention tags by non-administrators");
     }
     return missing.isEmpty()

@@ -3,16 +3,65 @@ package vaultsnapshot.lambda.check;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 
-/** The statements of a bucket policy that deny something to everyone. */
+/**
+ * The statements of a bucket policy that deny something to everyone but named exceptions. A
+ * statement with a condition that this class can't evaluate doesn't count, because the denial may
+ * apply only to some requests.
+ *
+ * <p>A resource is an ARN without partition, such as {@code s3:::bucket/key}.
+ */
 final class BucketPolicy {
+  // IAM ignores the case of condition keys, so they are all in lower case here.
+  private static final String TLS = "aws:securetransport";
+  private static final String IF_NONE_MATCH = "s3:if-none-match";
+  private static final String CREATES_OBJECT = "s3:objectcreationoperation";
+  private static final String IS_AWS_SERVICE = "aws:principalisawsservice";
+
+  /** The condition keys by which a statement can name its exceptions. */
+  private static final Set<String> IDENTITY_KEYS =
+      Set.of("aws:principalarn", "aws:principalservicename", "aws:userid", "aws:username");
+
+  /** Principals that no policy means to exempt. A pattern that matches one names nobody. */
+  private static final List<String> STRANGERS =
+      List.of("arn:*:iam::000000000000:role/stranger", "arn:*:iam::000000000000:user/stranger");
+
+  /** The known condition keys of a user's request with TLS. It has no If-None-Match header. */
+  private static final Map<String, String> REQUEST = Map.of(TLS, "true", IS_AWS_SERVICE, "false");
+
   private final List<JsonObject> denials;
+
+  /** One test in a statement's condition. The statement applies only if all its tests hold. */
+  private record Condition(String operator, String key, List<String> values) {
+    boolean holdsFor(Map<String, String> request) {
+      if (IDENTITY_KEYS.contains(key)) {
+        return operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+")
+            && values.stream().allMatch(BucketPolicy::namesSomeone);
+      }
+      String value = request.get(key);
+      if (operator.equals("Null")) {
+        return key.equals(IF_NONE_MATCH) ? lists("true") : value != null && lists("false");
+      }
+      if (value == null || values.isEmpty()) {
+        return false;
+      }
+      return operator.contains("StringNot") ? !lists(value) : lists(value);
+    }
+
+    private boolean lists(String value) {
+      return values.stream().anyMatch(value::equalsIgnoreCase);
+    }
+  }
 
   private BucketPolicy(List<JsonObject> denials) {
     this.denials = denials;
@@ -25,53 +74,73 @@ final class BucketPolicy {
             .filter(JsonObject.class::isInstance)
             .map(JsonElement::getAsJsonObject)
             .filter(statement -> Json.text(statement, "Effect").equals(Optional.of("Deny")))
-            .filter(statement -> String.valueOf(statement.get("Principal")).contains("\"*\""))
+            .filter(BucketPolicy::isForEveryone)
             .toList());
   }
 
-  /**
-   * Returns whether a statement denies {@code action} for {@code resource}.
-   *
-   * @param resource the ARN without partition, such as {@code s3:::bucket/key}
-   * @param conditionKey a key that the statement's condition must use
-   */
-  boolean denies(String action, String resource, String conditionKey) {
-    return denialsOf(action, resource)
-        .anyMatch(statement ->
-            String.valueOf(statement.get("Condition")).contains("\"" + conditionKey + "\""));
+  /** Returns whether a statement denies {@code action} for {@code resource}. */
+  boolean denies(String action, String resource) {
+    return applying(action, resource, REQUEST).findAny().isPresent();
   }
 
   /** Returns whether a statement denies {@code action} for {@code resource} without TLS. */
   boolean deniesPlainHttp(String action, String resource) {
-    return denialsOf(action, resource)
-        .flatMap(statement -> list(statement, "Condition"))
-        .filter(JsonElement::isJsonObject)
-        .flatMap(condition -> condition.getAsJsonObject().entrySet().stream())
-        .anyMatch(test ->
-            test.getValue() instanceof JsonObject keys && matchesPlainHttp(test.getKey(), keys));
-  }
-
-  private static boolean matchesPlainHttp(String operator, JsonObject keys) {
-    List<String> values =
-        keys.keySet().stream()
-            .filter("aws:SecureTransport"::equalsIgnoreCase)
-            .flatMap(key -> list(keys, key))
-            .filter(JsonElement::isJsonPrimitive)
-            .map(JsonElement::getAsString)
-            .toList();
     // The operator Null only tests whether a request has the key, and every request has this one.
-    if (values.isEmpty() || operator.equals("Null")) {
-      return false;
-    }
-    boolean listsFalse = values.stream().anyMatch("false"::equalsIgnoreCase);
-    return operator.contains("StringNot") ? !listsFalse : listsFalse;
+    return applying(action, resource, Map.of(TLS, "false", IS_AWS_SERVICE, "false"))
+        .flatMap(List::stream)
+        .anyMatch(test -> test.key().equals(TLS) && !test.operator().equals("Null"));
   }
 
-  private Stream<JsonObject> denialsOf(String action, String resource) {
+  /** Returns whether a statement denies uploads that could replace {@code resource}. */
+  boolean deniesOverwriting(String resource) {
+    Map<String, String> upload =
+        Map.of(TLS, "true", IS_AWS_SERVICE, "false", CREATES_OBJECT, "true");
+    return applying("s3:PutObject", resource, upload)
+        .flatMap(List::stream)
+        .anyMatch(test -> test.key().equals(IF_NONE_MATCH));
+  }
+
+  /** Returns the conditions of each statement that denies this request. */
+  private Stream<List<Condition>> applying(
+      String action, String resource, Map<String, String> request) {
     return denials.stream()
-        .filter(statement -> list(statement, "Action").anyMatch(any -> matches(any, action)))
         .filter(statement ->
-            list(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)));
+            texts(statement, "Action").anyMatch(any -> matches(lower(any), lower(action))))
+        .filter(statement ->
+            texts(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)))
+        .map(BucketPolicy::conditions)
+        .filter(tests -> tests.stream().allMatch(test -> test.holdsFor(request)));
+  }
+
+  private static boolean isForEveryone(JsonObject statement) {
+    Stream<String> principals =
+        statement.get("Principal") instanceof JsonObject byType
+            ? texts(byType, "AWS")
+            : texts(statement, "Principal");
+    return principals.anyMatch("*"::equals);
+  }
+
+  private static List<Condition> conditions(JsonObject statement) {
+    List<Condition> tests = new ArrayList<>();
+    if (statement.get("Condition") instanceof JsonObject operators) {
+      for (String operator : operators.keySet()) {
+        if (operators.get(operator) instanceof JsonObject keys) {
+          for (String key : keys.keySet()) {
+            tests.add(new Condition(operator, lower(key), texts(keys, key).toList()));
+          }
+        }
+      }
+    }
+    return tests;
+  }
+
+  /**
+   * Returns whether an exception is narrower than a whole account. It may contain wildcards, as
+   * AdministratorArns may.
+   */
+  private static boolean namesSomeone(String pattern) {
+    return !pattern.matches("arn:.*:\\*")
+        && STRANGERS.stream().noneMatch(stranger -> matches(pattern, stranger));
   }
 
   /**
@@ -82,19 +151,23 @@ final class BucketPolicy {
     return value instanceof JsonArray array ? array.asList().stream() : Stream.ofNullable(value);
   }
 
+  private static Stream<String> texts(JsonObject object, String name) {
+    return list(object, name).filter(JsonElement::isJsonPrimitive).map(JsonElement::getAsString);
+  }
+
+  private static String lower(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
+
   /**
-   * Returns whether the text matches an action or resource pattern of an IAM policy, in which
-   * {@code *} stands for any text and {@code ?} for one character.
+   * Returns whether the text matches a pattern of an IAM policy, in which {@code *} stands for any
+   * text and {@code ?} for one character.
    */
-  private static boolean matches(JsonElement pattern, String text) {
+  private static boolean matches(String pattern, String text) {
     String expression =
-        Stream.of(
-                pattern
-                    .getAsString()
-                    .replaceFirst("^arn:[^:]*:", "arn:*:")
-                    .split("(?=[*?])|(?<=[*?])"))
+        Stream.of(pattern.replaceFirst("^arn:[^:]*:", "arn:*:").split("(?=[*?])|(?<=[*?])"))
             .map(part -> part.equals("*") ? ".*" : part.equals("?") ? "." : Pattern.quote(part))
             .collect(Collectors.joining());
-    return Pattern.compile(expression, Pattern.CASE_INSENSITIVE).matcher(text).matches();
+    return text.matches(expression);
   }
 }

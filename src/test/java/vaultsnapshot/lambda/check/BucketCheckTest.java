@@ -5,20 +5,27 @@ import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Seed;
 import vaultsnapshot.template.ExampleStack;
 
 final class BucketCheckTest {
+  private static final String ADMIN = "arn:aws:iam::123456789012:role/admin";
   private static final String SEVEN_DAYS =
       "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>";
 
@@ -182,6 +189,119 @@ final class BucketCheckTest {
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
     policy = policy.replace("\"s3:DeleteObjectTagging\",", "");
     assertThat(check("bucket: policy").finding()).contains("removal of retention tags");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"StringLike": {"aws:PrincipalArn": "ADMIN"}} | WARNING
+          {"ArnEquals": {"aws:PrincipalArn": "ADMIN"}} | WARNING
+          {"Null": {"aws:PrincipalArn": "true"}} | WARNING
+          {"StringNotEquals": {"aws:PrincipalArn": "ADMIN", "aws:SourceVpce": "vpce-1"}} | WARNING
+          {"ArnNotLike": {"aws:PrincipalArn": "ADMIN"}, "Bool": {"aws:SecureTransport": false}} | WARNING
+          {"ArnNotLike": {"aws:PrincipalArn": "ADMIN"}, "DateLessThan": {"aws:CurrentTime": "2020-01-01"}} | WARNING
+          {"StringNotLike": {"aws:PrincipalArn": ["ADMIN", "*"]}} | WARNING
+          {"ArnNotLike": {"aws:PrincipalArn": "arn:aws:iam::*:role/*"}} | WARNING
+          {"ArnNotLike": {"aws:PrincipalArn": "arn:aws:iam::123456789012:*"}} | WARNING
+          {"ArnNotLike": {"AWS:principalarn": "ADMIN"}} | PASSED
+          {"StringNotEqualsIfExists": {"aws:PrincipalArn": ["ADMIN"]}} | PASSED
+          {"StringNotLike": {"aws:PrincipalArn": "ADMIN", "aws:userId": "AROAEXAMPLE:*"}} | PASSED
+          {"ArnNotLike": {"aws:PrincipalArn": "ADMIN"}, "Bool": {"aws:PrincipalIsAWSService": false}} | PASSED
+          {} | PASSED
+          """)
+  void deletionMustBeDeniedToEveryoneButNamedExceptions(String condition, SetupReport.Result result)
+      throws Exception {
+    expectAdministrators();
+    JsonObject document = Json.object(policy).orElseThrow();
+    for (JsonObject statement : Json.objects(document, "Statement")) {
+      if (statement.get("Sid").getAsString().equals("OnlyAdministratorsDelete")) {
+        statement.add("Condition", JsonParser.parseString(condition.replace("ADMIN", ADMIN)));
+      }
+    }
+    policy = document.toString();
+
+    SetupReport.Check check = check("bucket: policy");
+    assertThat(check.result()).isEqualTo(result);
+    assertThat(check.finding()).contains(result == PASSED ? "protects" : "doesn't deny deletion");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          backups/* | backups/PROD/* | WARNING
+          backups/* | backups/prod/* | PASSED
+          s3:DeleteObjectVersion | S3:deleteobjectversion | PASSED
+          s3:if-none-match | s3:If-None-Match | PASSED
+          "s3:if-none-match":"true" | "s3:if-none-match":"false" | WARNING
+          "s3:ObjectCreationOperation":"true" | "aws:MultiFactorAuthPresent":"false" | WARNING
+          "aws:SecureTransport":"false" | "aws:SecureTransport":"false","aws:ViaAWSService":"true" | WARNING
+          "Principal":"*" | "Principal":{"AWS":["*"]} | PASSED
+          "Principal":"*" | "Principal":{"Service":"*"} | WARNING
+          """)
+  void changedTemplatePolicyIsReadAsIamReadsIt(String from, String to, SetupReport.Result result)
+      throws Exception {
+    expectAdministrators();
+    assertThat(policy).contains(from);
+    policy = policy.replace(from, to);
+    assertThat(check("bucket: policy").result()).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ADMIN, ADMIN + "-*", "arn:aws:iam::123456789012:role/*"})
+  void ownPoliciesPassWithAnyAdministrators(String administrators) throws Exception {
+    expectAdministrators();
+    policy = templatePolicy(Map.of("AdministratorArns", administrators));
+    assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
+    policy =
+        ExampleStack.with(
+                Map.of("AdministratorArns", administrators, "ExistingBucketName", "backups"))
+            .output("BucketPolicy")
+            .orElseThrow();
+    assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
+  }
+
+  /** A further condition can only narrow a denial, whatever shape it has. */
+  @Test
+  void conditionOnAnotherKeyNeverPassesForProtection() {
+    Random random = Seed.random();
+    List<String> operators =
+        List.of("Null", "Bool", "BoolIfExists", "StringNotLike", "ArnNotEquals", "NotIpAddress");
+    List<String> keys = List.of("aws:SourceVpce", "aws:SourceIp", "aws:PrincipalOrgID", "");
+    List<String> values = List.of("true", "'false'", "'*'", "[]", "{}", "null", "['(', 1, [2]]");
+    String snapshot = "s3:::backups/prod/20261122T020000Z.snap";
+    expectAdministrators();
+    for (int run = 0; run < 300; run++) {
+      JsonObject document = Json.object(policy).orElseThrow();
+      for (JsonObject statement : Json.objects(document, "Statement")) {
+        statement
+            .getAsJsonObject("Condition")
+            .asMap()
+            .computeIfAbsent(operators.get(random.nextInt(operators.size())), _ -> new JsonObject())
+            .getAsJsonObject()
+            .add(
+                keys.get(random.nextInt(keys.size())),
+                JsonParser.parseString(values.get(random.nextInt(values.size()))));
+      }
+      BucketPolicy narrowed = BucketPolicy.parse(Optional.of(document.toString()));
+      assertThat(
+              List.of(
+                  narrowed.denies("s3:DeleteObjectVersion", snapshot),
+                  narrowed.deniesOverwriting(snapshot),
+                  narrowed.deniesPlainHttp("s3:GetObject", snapshot)))
+          .as(document.toString())
+          .containsOnly(false);
+    }
+  }
+
+  private void expectAdministrators() {
+    settings =
+        new StorageSettings(
+            "backups", "prod", Optional.empty(), false, Optional.empty(), true, Optional.empty());
+    policy = templatePolicy(Map.of("AdministratorArns", ADMIN));
   }
 
   @Test
