@@ -3,15 +3,21 @@ package vaultsnapshot.lambda.check;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.core.catalog.RetentionDecrease;
 import vaultsnapshot.core.catalog.RetentionHistory;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SpareKeyFolder;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.vault.discovery.SealStatus;
 
-/** Finds risks to the snapshots that a team may accept on purpose, and that fail no check. */
-record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, boolean usesKmsSeal) {
+/**
+ * Finds risks to the snapshots that a team may accept on purpose, and that fail no check.
+ *
+ * @param sealType the type of the cluster's seal; empty if no active node was found
+ */
+record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, Optional<String> sealType) {
   private static final String SPARE_KEY = "spare key";
 
   List<SetupReport.Check> find() throws InterruptedException {
@@ -26,12 +32,17 @@ record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, boolean 
               RetentionDecrease.SUBJECT,
               "Couldn't check whether RetentionDays was lowered. " + Failures.message(failure)));
     }
+    boolean usesKms = sealType.equals(Optional.of("awskms"));
+    boolean mayUseKms = sealType.equals(Optional.of(SealStatus.UNKNOWN_AUTO_UNSEAL));
     try {
-      if (usesKmsSeal && new SpareKeyFolder(catalog.bucket()).list().isEmpty()) {
+      if ((usesKms || mayUseKms) && new SpareKeyFolder(catalog.bucket()).list().isEmpty()) {
         notes.add(
             note(
                 SPARE_KEY,
-                "The bucket has no spare key for this cluster. Without one, losing Vault's auto-unseal KMS key makes all snapshots unreadable. To create one, run 'vault-snapshot spare-key' after a backup (docs/setup/spare-key.md)."));
+                "The bucket has no spare key for this cluster. Without one, losing Vault's auto-unseal KMS key makes all snapshots unreadable. To create one, run 'vault-snapshot spare-key' after a backup (docs/setup/spare-key.md)."
+                    + (mayUseKms
+                        ? " This server version doesn't report its kind of auto-unseal. If it isn't AWS KMS, ignore this note."
+                        : "")));
       }
     } catch (IOException failure) {
       notes.add(

@@ -37,6 +37,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.core.vault.login.TokenStatus;
@@ -60,7 +61,7 @@ public final class SetupCheck {
 
   private final RunDependencies dependencies;
   private final List<SetupReport.Check> checks = new ArrayList<>();
-  private boolean usesKmsSeal;
+  private Optional<String> sealType = Optional.empty();
 
   /** Creates a setup check, which must be run only once. */
   public SetupCheck(RunDependencies dependencies) {
@@ -83,7 +84,7 @@ public final class SetupCheck {
     // object and for a missing bucket, so only the listing proves that the bucket exists.
     if (listing.isPresent()) {
       checkBucket(run.catalog(), newest);
-      checks.addAll(new ProtectionNotes(run.catalog(), listing.get(), usesKmsSeal).find());
+      checks.addAll(new ProtectionNotes(run.catalog(), listing.get(), sealType).find());
     }
     markUntried("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
     if (dependencies.settings().staging() == StagingMode.TMP) {
@@ -136,12 +137,32 @@ public final class SetupCheck {
     if (node.isEmpty()) {
       return;
     }
-    usesKmsSeal = node.get().sealType().equals("awskms");
+    sealType = Optional.of(node.get().sealType());
+    checkToken(run, vault, node.get(), secret);
+    // Check the other addresses last, because each may take a timeout that the login needs.
+    checkAddresses(vault);
+  }
+
+  /** Notes each address that backups don't need now, but may need after an election. */
+  private void checkAddresses(VaultClient vault) throws InterruptedException {
+    if (vault.addresses().size() == 1) {
+      return;
+    }
+    new ClusterDiscovery(vault.addresses(), vault.system().sender())
+        .findUnusable()
+        .forEach((address, failure) ->
+            add(
+                "address",
+                NOTE,
+                "%s in VaultAddr is unusable now, so backups may fail if its node becomes the active one. %s"
+                    .formatted(address, Failures.sentence(failure))));
+  }
+
+  private void checkToken(Run run, VaultClient vault, ActiveNode node, ClusterSecret secret)
+      throws InterruptedException {
     Optional<VaultSession> session =
         check(
-            "login",
-            () -> logIn(run, vault, node.get(), secret),
-            open -> describe(open.token().kind()));
+            "login", () -> logIn(run, vault, node, secret), open -> describe(open.token().kind()));
     if (session.isEmpty() || isLimited(session.get())) {
       return;
     }

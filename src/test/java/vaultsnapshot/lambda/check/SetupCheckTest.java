@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -168,6 +170,55 @@ final class SetupCheckTest {
       assertThat(names(checks, SetupReport.Result.WARNING)).contains("IPv6");
       assertThat(finding(checks, "IPv6")).contains("only supports IPv4", "VaultAddr");
     }
+  }
+
+  @Test
+  void eachUnusableAddressIsANoteWithItsCause() throws Exception {
+    LocalCa ca = SharedCertificates.CA;
+    HeldCertificate ofOtherHost =
+        ca.issue(new HeldCertificate.Builder().addSubjectAlternativeName("other.example.com"));
+    try (FakeVault standby = backup.standby();
+        FakeVault misnamed = FakeVault.start(ca.sslContext(ofOtherHost));
+        FakeVault sealed = FakeVault.start().asSealed();
+        RefusingPort stopped = new RefusingPort()) {
+      assertThat(names(check(), SetupReport.Result.NOTE)).doesNotContain("address");
+      misnamed.asStandbyOf(vault.address());
+      backup.with(
+          "VAULT_ADDR",
+          "%s,%s,%s,%s,%s"
+              .formatted(
+                  misnamed.address(),
+                  vault.address(),
+                  standby.address(),
+                  sealed.address(),
+                  stopped.address()));
+
+      SetupReport checks = check();
+
+      assertThat(checks.passed()).isTrue();
+      assertThat(checks.checks())
+          .filteredOn(check -> check.name().equals("address"))
+          .allMatch(check -> check.result() == SetupReport.Result.NOTE)
+          .extracting(SetupReport.Check::finding)
+          .satisfiesExactly(
+              note -> assertThat(note).startsWith(misnamed.address() + " ").contains("certificate"),
+              note -> assertThat(note).startsWith(sealed.address() + " ").contains("is sealed"),
+              note -> assertThat(note).startsWith(stopped.address() + " ").contains("refused"));
+    }
+  }
+
+  @Test
+  void autoUnsealThatAnOldServerCallsShamirNeedsASpareKey() throws Exception {
+    assertThat(names(check(), SetupReport.Result.NOTE)).doesNotContain("spare key");
+    vault.replaceInSealStatus("\"recovery_seal\":false", "\"recovery_seal\":true");
+
+    SetupReport checks = check();
+
+    assertThat(checks.passed()).isTrue();
+    assertThat(finding(checks, "active node")).endsWith("seal auto-unseal");
+    assertThat(finding(checks, "spare key")).contains("no spare key", "If it isn't AWS KMS");
+    bucket.put("prod/spare-keys/20261122T020000Z-00000000.json", new byte[] {1}, Map.of());
+    assertThat(names(check(), SetupReport.Result.NOTE)).doesNotContain("spare key");
   }
 
   @Test

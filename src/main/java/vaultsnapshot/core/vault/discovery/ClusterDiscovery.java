@@ -117,6 +117,15 @@ public final class ClusterDiscovery {
   }
 
   /**
+   * Asks each configured address, and returns the failure of each that couldn't serve a backup even
+   * if its node became the leader.
+   */
+  public Map<URI, VaultException> findUnusable() throws InterruptedException {
+    readStatuses(addresses);
+    return failures;
+  }
+
+  /**
    * Returns the address if its server is unsealed, but didn't reveal its role. Data requests still
    * work if the storage isn't Raft, or a gateway or rate limit rejects the status requests.
    */

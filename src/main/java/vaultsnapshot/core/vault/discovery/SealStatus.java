@@ -7,7 +7,8 @@ import vaultsnapshot.core.text.Json;
 /**
  * The response of {@code sys/seal-status}.
  *
- * @param type the type of the seal, such as {@code shamir} or {@code awskms}
+ * @param type the type of the seal, such as {@code shamir} or {@code awskms}, or {@link
+ *     #UNKNOWN_AUTO_UNSEAL}
  * @param shares the number of unseal or recovery keys
  * @param threshold how many of the unseal or recovery keys make a quorum
  * @param clusterId the cluster's ID; empty while the node is sealed
@@ -25,6 +26,8 @@ public record SealStatus(
     String clusterName,
     Optional<String> storageType,
     String version) {
+  /** The type of an auto-unseal seal whose kind the server doesn't report. */
+  public static final String UNKNOWN_AUTO_UNSEAL = "auto-unseal";
 
   /**
    * Parses a {@code sys/seal-status} response. Returns empty if {@code json} isn't such a response.
@@ -35,13 +38,23 @@ public record SealStatus(
             new SealStatus(
                 Json.flag(json, "initialized").orElse(true),
                 sealed,
-                text(json, "type"),
+                type(json),
                 count(json, "n"),
                 count(json, "t"),
                 Json.line(json, "cluster_id").filter(id -> !id.isEmpty()),
                 text(json, "cluster_name"),
                 Json.line(json, "storage_type").filter(type -> !type.isEmpty()),
                 text(json, "version")));
+  }
+
+  /**
+   * Vault before 1.15.3 and OpenBao before 2.4 report the type of the recovery keys, which is
+   * always {@code shamir}. Only auto-unseal has recovery keys.
+   */
+  private static String type(JsonObject json) {
+    String type = text(json, "type");
+    boolean hasRecoveryKeys = Json.flag(json, "recovery_seal").orElse(false);
+    return hasRecoveryKeys && type.equals("shamir") ? UNKNOWN_AUTO_UNSEAL : type;
   }
 
   private static String text(JsonObject json, String name) {

@@ -26,7 +26,7 @@ final class SealStatusTest {
             sealStatus(
                 """
                 {"initialized":true,"sealed":false,"type":"awskms","n":1,"t":1,"cluster_id":"id",
-                "cluster_name":"production",
+                "cluster_name":"production","recovery_seal":true,
                 "storage_type":"raft"}
                 """))
         .contains(
