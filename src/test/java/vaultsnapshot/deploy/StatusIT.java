@@ -12,6 +12,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -172,27 +175,26 @@ final class StatusIT {
   }
 
   @Test
-  void searchContinuesAfterEmptyPagesUpToItsLimit() {
+  void searchContinuesAfterManyEmptyPages() {
     try (StandInStack _ = StandInStack.withLog(Map.of())) {
-      JsonObject event =
-          Json.of(
-              "timestamp",
-              now.toEpochMilli(),
-              "logStreamName",
-              "2026/12/17/" + StandInStack.FUNCTION + "[$LATEST]0",
-              "message",
-              errorLine("sealed"));
-      cli.guard
-          .proxy()
-          .fault(
-              Integer.MAX_VALUE,
-              StatusIT::isLogSearch,
-              request -> {
-                List<JsonObject> events =
-                    FakeVault.body(request).contains("nextToken") ? List.of(event) : List.of();
-                return FakeVault.json(
-                    200, Json.of("events", events, "nextToken", "more").toString());
-              });
+      AtomicInteger pages = new AtomicInteger();
+      answerLogSearches(() ->
+          pages.incrementAndGet() <= 40
+              ? Json.of("events", List.of(), "nextToken", "more")
+              : Json.of("events", List.of(errorEvent("sealed"))));
+
+      Result status = cli.run("status");
+
+      assertThat(output(status, 1)).contains("newest", "sealed");
+      assertThat(status.err()).doesNotContain("Only part of the log group");
+    }
+  }
+
+  @Test
+  void endlessSearchStopsAtItsDeadline() {
+    try (StandInStack _ = StandInStack.withLog(Map.of())) {
+      answerLogSearches(
+          () -> Json.of("events", List.of(errorEvent("sealed")), "nextToken", "more"));
 
       Result status = cli.run("status");
 
@@ -200,8 +202,37 @@ final class StatusIT {
           .contains("One of the backup function's errors", "sealed")
           .doesNotContain("newest");
       assertThat(status.err()).containsOnlyOnce("Only part of the log group");
-      assertThat(cli.guard.proxy().requests()).filteredOn(StatusIT::isLogSearch).hasSize(20);
     }
+  }
+
+  private JsonObject errorEvent(String error) {
+    return Json.of(
+        "timestamp",
+        now.toEpochMilli(),
+        "logStreamName",
+        "2026/12/17/" + StandInStack.FUNCTION + "[$LATEST]0",
+        "message",
+        errorLine(error));
+  }
+
+  /** Sends these pages for the first search, ten a second. Later searches find nothing. */
+  private void answerLogSearches(Supplier<JsonObject> pages) {
+    AtomicInteger searches = new AtomicInteger();
+    cli.guard
+        .proxy()
+        .fault(
+            Integer.MAX_VALUE,
+            StatusIT::isLogSearch,
+            request -> {
+              if (!FakeVault.body(request).contains("nextToken")) {
+                searches.incrementAndGet();
+              }
+              JsonObject page = searches.get() == 1 ? pages.get() : Json.of("events", List.of());
+              return FakeVault.json(200, page.toString())
+                  .newBuilder()
+                  .headersDelay(100, TimeUnit.MILLISECONDS)
+                  .build();
+            });
   }
 
   @Test

@@ -24,7 +24,12 @@ final class FunctionLog {
     AUDIT
   }
 
-  private static final int MAX_PAGES = 10;
+  /**
+   * How long the search requests further pages. Their number is no useful limit, because CloudWatch
+   * can return many empty pages before the first match.
+   */
+  private static final Duration SEARCH_TIME = Duration.ofSeconds(30);
+
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
 
   private final BackupStack stack;
@@ -98,7 +103,7 @@ final class FunctionLog {
             .overrideConfiguration(limits -> limits.apiCallTimeout(PAGE_TIMEOUT));
     List<ErrorEvent> events = new ArrayList<>();
     FilterLogEventsResponse page;
-    int pages = 0;
+    Instant deadline = Instant.now().plus(SEARCH_TIME);
     // A page can be empty although more follow. Only a missing token ends the results.
     do {
       page = logs.filterLogEvents(request.build());
@@ -111,7 +116,7 @@ final class FunctionLog {
         }
       }
       request.nextToken(page.nextToken());
-    } while (page.nextToken() != null && ++pages < MAX_PAGES);
+    } while (page.nextToken() != null && Instant.now().isBefore(deadline));
     boolean complete = page.nextToken() == null;
     if (!complete) {
       note =
