@@ -32,7 +32,7 @@ public record StackFinder(
     if (Files.exists(file)) {
       for (SamConfig config : SamConfig.read(file).environments()) {
         try {
-          if (config.isUsed()) {
+          if (config.isUsed() && config.namesDeployment()) {
             clusters.add(config);
           }
         } catch (InvalidInputException problem) {

@@ -324,6 +324,17 @@ final class FindBucketIT {
     assertThat(cli.run("list --cluster " + FIRST.name).out()).contains(FIRST_KEY);
   }
 
+  @Test
+  void environmentWithOnlySharedSettingsIsNoCluster() throws IOException {
+    configure(FIRST.name);
+    editSamConfig(
+        "^", "[default.deploy.parameters.parameter_overrides]\nAlarmEmail = 'a@b.test'\n");
+    assertThat(cli.run("list").out()).contains(FIRST_KEY);
+
+    editSamConfig("AlarmEmail", "ClusterName = 'other'\nAlarmEmail");
+    assertRefused("list", "several clusters");
+  }
+
   private void editSamConfig(String regex, String replacement) throws IOException {
     Path file = cli.samConfig.orElseThrow();
     Files.writeString(file, Files.readString(file).replaceFirst(regex, replacement));

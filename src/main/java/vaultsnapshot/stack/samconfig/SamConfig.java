@@ -121,6 +121,13 @@ public final class SamConfig {
     return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
   }
 
+  /** Returns whether the environment names a stack, a cluster or a secret. */
+  public boolean namesDeployment() throws InvalidInputException {
+    return stackName().isPresent()
+        || !cluster().isEmpty()
+        || !parameters().getOrDefault(SECRET, "").isEmpty();
+  }
+
   /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
   public boolean isExample() throws InvalidInputException {
     return parameters().getOrDefault(SECRET, "").matches(".*:123456789012:secret:.*-AbCdEf");
