@@ -333,7 +333,7 @@ final class TemplateTest {
 
   /** With long periods, CloudWatch's search for missing data would reach an earlier audit. */
   @ParameterizedTest
-  @CsvSource({"NewAuditProblemsAlarm, 60", "AuditProblemsAlarm, 1"})
+  @CsvSource({"NewAuditProblemsAlarm, 60", "AuditProblemsAlarm, 15"})
   void auditAlarmsNeedOneBadMinute(String name, int minutes) {
     JsonObject alarm = ExampleStack.with(Map.of()).properties(name);
     assertThat(alarm.get("Period").getAsInt()).isEqualTo(60);
