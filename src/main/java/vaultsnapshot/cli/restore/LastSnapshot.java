@@ -58,7 +58,7 @@ final class LastSnapshot {
                 "\n  aws s3api put-object-tagging --bucket %s --key %s --tagging 'TagSet=[{Key=retention,Value=kept}]'%s"
                     .formatted(
                         Printable.shellWord(storage.bucket()),
-                        Printable.shellWord(key),
+                        Printable.shellWord(storage.fullKey(key)),
                         context.aws().typedOptions()))
             .collect(Collectors.joining());
   }

@@ -1,0 +1,49 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.FakeBucket;
+
+final class LastSnapshotTest {
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+
+  @Test
+  void commandsNameTheFullKeyUnderAParentPrefix() throws Exception {
+    bucket.put(
+        "vault/prod/20261122T020000Z.snap", new byte[1], Map.of(BucketObject.CLUSTER_ID, "a"));
+    StorageSettings settings =
+        new StorageSettings(
+            "backups",
+            "prod",
+            Optional.of("vault/"),
+            true,
+            Optional.empty(),
+            false,
+            Optional.empty());
+    CatalogConnection store = new CatalogConnection(settings, bucket.bucket(settings).s3());
+    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
+    CommandContext context =
+        new CommandContext(
+            Map.of(), InputStream.nullInputStream(), unused, unused, false, InstantSource.system());
+
+    Optional<String> step =
+        LastSnapshot.step(context, SnapshotInBucket.select(store, "prod/20261122T020000Z.snap"));
+
+    assertThat(step.orElseThrow())
+        .contains(
+            "--key vault/prod/20261122T020000Z.snap ", "--key vault/prod/20261122T020000Z.json ");
+  }
+}
