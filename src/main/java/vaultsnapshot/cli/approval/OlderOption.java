@@ -1,43 +1,54 @@
 package vaultsnapshot.cli.approval;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.SnapshotName;
 
 /**
  * The menu choice {@code [o]lder} at a plan's approval prompt, which searches older snapshots. An
  * instance serves one prompt, and remembers which snapshots the user chose to search.
  */
 public final class OlderOption {
-  private final OlderSnapshots all;
-  private final OlderSnapshots older;
+  private final CommandContext context;
+  private final Optional<SnapshotHistory> history;
+  private final Optional<OlderSnapshots> older;
   private Optional<OlderSnapshots> chosen = Optional.empty();
   private boolean hasTime;
+
+  private OlderOption(
+      CommandContext context, Optional<SnapshotHistory> history, Optional<OlderSnapshots> older) {
+    this.context = context;
+    this.history = history;
+    this.older = older;
+  }
 
   /**
    * Creates the menu choice for one prompt.
    *
-   * @param all the snapshots that {@code o TIME} can select, including those newer than the plan's
-   *     snapshot
+   * @param history the snapshots that {@code o TIME} can select, including those newer than the
+   *     plan's snapshot
    * @param older the snapshots that {@code o} without a time searches
    */
-  public OlderOption(OlderSnapshots all, OlderSnapshots older) {
-    this.all = all;
-    this.older = older;
+  public static OlderOption of(
+      CommandContext context, SnapshotHistory history, Optional<OlderSnapshots> older)
+      throws IOException, InterruptedException {
+    return history.get(1).isPresent()
+        ? new OlderOption(context, Optional.of(history), older)
+        : none(context);
   }
 
   public static OlderOption none(CommandContext context) {
-    return new OlderOption(OlderSnapshots.none(context), OlderSnapshots.none(context));
+    return new OlderOption(context, Optional.empty(), Optional.empty());
   }
 
   public boolean isOffered() {
-    return all.newestFirst().size() > 1;
+    return history.isPresent();
   }
 
   public boolean matches(String answer) {
@@ -48,32 +59,33 @@ public final class OlderOption {
    * Parses the answer {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a
    * warning and returns false if the time is invalid or no snapshot qualifies.
    */
-  public boolean choose(String answer) {
-    String time = answer.replaceFirst("\\S+", "").strip();
-    hasTime = !time.isEmpty();
-    Optional<OlderSnapshots> selected = hasTime ? parse(time).map(all::upTo) : Optional.of(older);
-    chosen = selected.filter(snapshots -> !snapshots.isEmpty());
-    if (chosen.isEmpty()) {
+  public boolean choose(String answer) throws IOException, InterruptedException {
+    String typed = answer.replaceFirst("\\S+", "").strip();
+    hasTime = !typed.isEmpty();
+    Optional<Instant> time = parse(typed);
+    if (hasTime && time.isEmpty()) {
       // Don't print the answer, because the user may have pasted an unseal key.
-      all.context()
-          .warn(
-              selected.isEmpty()
-                  ? "Type o alone, or followed by a time in the past: " + TimeConverter.FORMS
-                  : whyNothingIsLeft());
+      context.warn("Type o alone, or followed by a time in the past: " + TimeConverter.FORMS);
+      return false;
+    }
+    chosen =
+        hasTime ? OlderSnapshots.upTo(context, history.orElseThrow(), time.orElseThrow()) : older;
+    if (chosen.isEmpty()) {
+      context.warn(whyNothingIsLeft());
     }
     return chosen.isPresent();
   }
 
-  private String whyNothingIsLeft() {
+  private String whyNothingIsLeft() throws IOException, InterruptedException {
     return hasTime
         ? "No snapshot is that old. The oldest is from %s."
-            .formatted(all.newestFirst().getLast().name().scheduledAt())
+            .formatted(history.orElseThrow().since(Instant.MIN).getLast().time())
         : "No older snapshot is left to search. To return to a newer one, add its time, as in o 2h.";
   }
 
   private Optional<Instant> parse(String time) {
     try {
-      return TimeConverter.endOf(new RelativeTime(all.context().clock()).convert(time));
+      return TimeConverter.endOf(new RelativeTime(context.clock()).convert(time));
     } catch (TypeConversionException inTheFuture) {
       return Optional.empty();
     }
@@ -88,11 +100,10 @@ public final class OlderOption {
    * Returns the snapshot that {@code --snapshot TIME} would select, if the user answered {@code o
    * TIME}.
    */
-  public Optional<SnapshotName> atChosenTime() {
-    return chosen.filter(_ -> hasTime).stream()
-        .flatMap(snapshots -> snapshots.newestFirst().stream())
-        .map(ListedSnapshot::name)
-        .filter(name -> !name.beforeRestore())
-        .findFirst();
+  public Optional<SnapshotHistory.Entry> atChosenTime() throws IOException, InterruptedException {
+    if (chosen.isEmpty() || !hasTime) {
+      return Optional.empty();
+    }
+    return chosen.get().newestFirst().stream().filter(entry -> !entry.beforeRestore()).findFirst();
   }
 }

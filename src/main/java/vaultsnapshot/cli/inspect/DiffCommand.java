@@ -29,6 +29,8 @@ import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
@@ -38,8 +40,6 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
@@ -254,25 +254,25 @@ public final class DiffCommand implements Callable<Integer> {
   private int history(Instant start, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     List<Interval> intervals = new ArrayList<>();
-    List<SnapshotName> leftOut = new ArrayList<>();
+    List<Entry> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
     Optional<OpenedSnapshot> newer = Optional.empty();
-    try (CatalogConnection store = CatalogConnection.open(context)) {
-      List<ListedSnapshot> snapshots = newestFirst(store, start, leftOut);
+    try (SnapshotHistory history = SnapshotHistory.open(context)) {
+      List<Entry> snapshots = newestFirst(history, start, leftOut);
       if (!json) {
         context.preferCompact(List.of());
       }
       context.note(TextKind.PROGRESS, DiffTexts.download(snapshots));
-      try (SnapshotDownloads downloads = new SnapshotDownloads(context, store, snapshots)) {
+      try (SnapshotDownloads downloads = new SnapshotDownloads(context, history, snapshots)) {
         for (int i = 0; i < snapshots.size(); i++) {
-          SnapshotName name = snapshots.get(i).name();
+          Entry entry = snapshots.get(i);
           context.noteStep("Reading snapshot %d of %d.".formatted(i + 1, snapshots.size()));
           Optional<OpenedSnapshot> later = newer;
           try {
-            newer = Optional.of(open(downloads.fetch(name.key()), later, unsealer));
+            newer = Optional.of(open(downloads.fetch(entry), later, unsealer));
           } catch (DamagedArchiveException damaged) {
-            context.note("Skipped %s. %s".formatted(name.key(), damaged.getMessage()));
-            leftOut.add(name);
+            context.note("Skipped %s. %s".formatted(entry.name(), damaged.getMessage()));
+            leftOut.add(entry);
             exitCode = ExitCode.DAMAGED;
             continue;
           }
@@ -297,31 +297,29 @@ public final class DiffCommand implements Callable<Integer> {
    * Returns the snapshots taken since {@code start}, newest first, plus the preceding snapshot as
    * the baseline.
    *
-   * @param leftOut the list to which the names of unreadable snapshots are added
+   * @param leftOut the list to which unreadable snapshots are added
    */
-  private List<ListedSnapshot> newestFirst(
-      CatalogConnection store, Instant start, List<SnapshotName> leftOut)
+  private List<Entry> newestFirst(SnapshotHistory history, Instant start, List<Entry> leftOut)
       throws IOException, InterruptedException {
-    List<ListedSnapshot> all = store.catalog().list();
-    if (all.isEmpty()) {
-      throw new ExplainedException(store.notFound());
+    if (history.get(0).isEmpty()) {
+      throw new ExplainedException(history.notFound());
     }
-    List<ListedSnapshot> chosen = new ArrayList<>();
-    for (ListedSnapshot listed : all) {
+    List<Entry> chosen = new ArrayList<>();
+    for (int position = 0; history.get(position).isPresent(); position++) {
+      Entry entry = history.get(position).orElseThrow();
       // Skip pre-restore backups, as every selection of snapshots by time does.
-      if (listed.name().beforeRestore()) {
+      if (entry.beforeRestore()) {
         continue;
       }
-      Optional<String> unreadable = listed.whyNotReadable(store.catalog());
+      Optional<String> unreadable = history.whyNotReadable(entry);
       if (unreadable.isPresent()) {
-        leftOut.add(listed.name());
+        leftOut.add(entry);
         context.note(
-            "Skipped %s, so changes may be missing. %s"
-                .formatted(listed.name().key(), unreadable.get()));
+            "Skipped %s, so changes may be missing. %s".formatted(entry.name(), unreadable.get()));
       } else {
-        chosen.add(listed);
+        chosen.add(entry);
       }
-      if (listed.name().scheduledAt().isBefore(start)) {
+      if (entry.time().isBefore(start)) {
         break;
       }
     }

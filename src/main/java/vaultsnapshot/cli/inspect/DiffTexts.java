@@ -23,14 +23,13 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.TextTable;
-import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Amounts;
@@ -93,8 +92,8 @@ record DiffTexts(
       Map<String, List<FieldDiff>> secretFields,
       Optional<UncoveredTime> uncovered) {}
 
-  static String download(List<ListedSnapshot> snapshots) {
-    long bytes = snapshots.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
+  static String download(List<Entry> snapshots) {
+    long bytes = snapshots.stream().mapToLong(Entry::sizeBytes).sum();
     return "Downloading %d snapshots (%s).".formatted(snapshots.size(), Amounts.size(bytes));
   }
 
@@ -151,7 +150,7 @@ record DiffTexts(
             commands()
                 .diff(
                     typedFrom,
-                    time.next().map(UncoveredTime.Next::key),
+                    time.next().map(UncoveredTime.Next::name),
                     Stream.concat(pathOptions().stream(), Stream.of("--patch").filter(_ -> patch))
                         .toList()));
   }
@@ -193,7 +192,7 @@ record DiffTexts(
         : details(diff.changes().getFirst(), diff);
   }
 
-  void printHistory(List<Interval> intervals, List<SnapshotName> leftOut) {
+  void printHistory(List<Interval> intervals, List<Entry> leftOut) {
     if (json) {
       context.printData(
           RecordJson.print(
@@ -201,14 +200,14 @@ record DiffTexts(
                       "intervals",
                       intervals.stream().map(this::toJson).toList(),
                       "leftOut",
-                      leftOut.stream().map(SnapshotName::key).toList()))
+                      leftOut.stream().map(Entry::name).toList()))
               .strip());
     } else if (context.terminal()) {
       context.printData(
           HistoryTable.text(
               context.layouts().out(),
               intervals,
-              leftOut.stream().map(SnapshotName::scheduledAt).toList(),
+              leftOut.stream().map(Entry::time).toList(),
               this::detailsOfOnlyChange));
     } else {
       context.printData(counts(intervals));

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
  *
  * <p>This is a state machine without side effects. {@link SnapshotWalk} performs each step that it
  * returns, and passes the outcome back as the next event. This class never sees snapshots, only the
- * number that are left to search: a search with 3 candidates reads the three oldest snapshots in
- * the S3 bucket.
+ * number of the one at which a search starts: 1 is the newest in the history, and 0 means that none
+ * is left.
  */
 final class SearchPolicy {
   /** Why an older snapshot is needed. */
@@ -39,7 +39,7 @@ final class SearchPolicy {
     DECLINED
   }
 
-  record Search(Reason reason, List<WantedPath> paths, int candidates) {}
+  record Search(Reason reason, List<WantedPath> paths, int start) {}
 
   /**
    * The state that is carried from one event to the next.
@@ -67,14 +67,14 @@ final class SearchPolicy {
       implements Event {}
 
   /** The event that the user chose {@code [o]lder} instead of approving the plan. */
-  record Declined(List<WantedPath> paths, int candidates) implements Event {}
+  record Declined(List<WantedPath> paths, int start) implements Event {}
 
   /**
    * The event that a plan was shown and then applied, declined or found to be empty.
    *
    * @param overwritten the requested path prefixes under which items differ, but none can be
    *     recovered without {@code --overwrite}
-   * @param older the number of older snapshots that are left to search
+   * @param older the number of the next older snapshot that is left to search
    */
   record Reviewed(
       Result result,
@@ -178,7 +178,7 @@ final class SearchPolicy {
   }
 
   private Step after(Declined declined) {
-    queue.push(new Search(Reason.DECLINED, declined.paths(), declined.candidates()));
+    queue.push(new Search(Reason.DECLINED, declined.paths(), declined.start()));
     return Step.SEARCH;
   }
 
@@ -241,7 +241,7 @@ final class SearchPolicy {
       return Step.FINISH;
     }
     if (search.reason() == Reason.MATCHING) {
-      if (offersOther(search.candidates())) {
+      if (offersOther(search.start())) {
         return Step.ASK;
       }
       remark(Hint.NOTHING_AT_PATHS, search.paths());
@@ -250,7 +250,7 @@ final class SearchPolicy {
     if (searchesAbsent) {
       return Step.SEARCH;
     }
-    if (search.candidates() > 0 && mode.allows(Question.SEARCH_ABSENT)) {
+    if (search.start() > 0 && mode.allows(Question.SEARCH_ABSENT)) {
       return Step.ASK;
     }
     return giveUp();
@@ -265,7 +265,7 @@ final class SearchPolicy {
     if (search.reason() == Reason.ABSENT) {
       isComplete = false;
       remark(Hint.EXPLAIN_ABSENT, search.paths());
-      if (search.candidates() > 0 && mode.dryRun()) {
+      if (search.start() > 0 && mode.dryRun()) {
         remark(Hint.NO_SEARCH_IN_DRY_RUN, List.of());
       }
     } else if (search.reason() == Reason.EMPTY_PLAN) {
@@ -274,8 +274,8 @@ final class SearchPolicy {
     return nextSearch();
   }
 
-  private boolean offersOther(int candidates) {
-    return candidates > 0 && mode.allows(Question.SEARCH_OTHER);
+  private boolean offersOther(int start) {
+    return start > 0 && mode.allows(Question.SEARCH_OTHER);
   }
 
   private void remark(Hint hint, List<WantedPath> paths) {

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,6 @@ import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -33,7 +33,8 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
    * @param keepsCredentials whether the plan writes nothing, but has found passwords or keys that
    *     differ from the snapshot, and has printed a command that reverts them
    */
-  String question(Search search, OlderSnapshots candidates, boolean keepsCredentials) {
+  String question(Search search, OlderSnapshots candidates, boolean keepsCredentials)
+      throws IOException, InterruptedException {
     if (search.reason() == Reason.ABSENT) {
       return offer(search, candidates.describe());
     }
@@ -48,7 +49,8 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
   }
 
   /** Returns a question that also takes the place of a plan without rows or warnings. */
-  String findingAndQuestion(Search search, OlderSnapshots candidates, String snapshot) {
+  String findingAndQuestion(Search search, OlderSnapshots candidates, String snapshot)
+      throws IOException, InterruptedException {
     String finding = search.reason() == Reason.ABSENT ? "This isn't in" : "This already matches";
     return "%s %s. %s"
         .formatted(finding, snapshot, offer(search, candidates.describeAs("older one")));
@@ -93,14 +95,14 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
     context.note("None of the searched snapshots has " + Printable.shellWord(path) + hint);
   }
 
-  void wentFurtherBack(SnapshotName requested, Instant found) {
+  void wentFurtherBack(Instant requested, Instant found) {
     Instant now = context.clock().instant();
     context.print(
         "The snapshot for that time (%s) has no other plan, so the search went further back, to %s."
-            .formatted(Times.withAge(requested.scheduledAt(), now), Times.withAge(found, now)));
+            .formatted(Times.withAge(requested, now), Times.withAge(found, now)));
   }
 
-  void noSearchInDryRun(OlderSnapshots older) {
+  void noSearchInDryRun(OlderSnapshots older) throws IOException, InterruptedException {
     context.note("Without --dry-run, the command offers to search %s.".formatted(older.describe()));
   }
 
@@ -113,7 +115,7 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
    * Tells the user that the damage may predate the selected snapshot.
    *
    * @param history a {@code diff} command that shows when the data changed, or empty if the
-   *     snapshot isn't one of the backups in the S3 bucket
+   *     snapshot isn't part of a history
    */
   void damageMayBeOlder(Optional<String> history) {
     context.note(
@@ -131,10 +133,9 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
     context.note(
         "If the data is right but clients are denied, a policy or role may have changed. To see such changes since this snapshot, run:"
             + commands.diff(snapshot.location(), Optional.empty(), options)
-            + snapshot
-                .clusterName()
-                .map(_ -> "\nFor earlier ones, run:" + commands.history(accessPaths))
-                .orElse(""));
+            + (snapshot.isInHistory()
+                ? "\nFor earlier ones, run:" + commands.history(accessPaths)
+                : ""));
   }
 
   void runAgainForDeletions() {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -86,9 +86,9 @@ final class SnapshotSearch {
    * Returns a phrase such as "3 of 5 older snapshots" that says how many were compared. Unreadable
    * snapshots don't count as compared.
    */
-  String extent() {
-    return (compared == older.newestFirst().size() ? "" : compared + " of ")
-        + Amounts.count(older.newestFirst().size(), "older snapshot");
+  String extent() throws IOException, InterruptedException {
+    int count = older.newestFirst().size();
+    return (compared == count ? "" : compared + " of ") + Amounts.count(count, "older snapshot");
   }
 
   /**
@@ -136,13 +136,13 @@ final class SnapshotSearch {
   private Optional<SnapshotPlan> find(Query query, Goal goal)
       throws IOException, InterruptedException {
     CommandContext context = recovery.context();
-    try (CatalogConnection store = CatalogConnection.open(context);
-        SnapshotDownloads downloads = new SnapshotDownloads(context, store, older.newestFirst())) {
-      older.search(key -> {
+    try (SnapshotDownloads downloads =
+        new SnapshotDownloads(context, older.history(), older.newestFirst())) {
+      older.search(entry -> {
         if (!context.terminal()) {
-          context.note("Reading " + store.settings().location(key));
+          context.note("Reading " + entry.location());
         }
-        Optional<OpenedSnapshot> opened = open(downloads, key);
+        Optional<OpenedSnapshot> opened = open(downloads, entry);
         return opened.isPresent() && examine(opened.get(), query, goal, downloads);
       });
     }
@@ -152,16 +152,13 @@ final class SnapshotSearch {
     return found;
   }
 
-  /**
-   * Downloads and decrypts the snapshot with this S3 key. If that fails, prints a note and returns
-   * nothing.
-   */
-  private Optional<OpenedSnapshot> open(SnapshotDownloads downloads, String key)
+  /** Downloads and decrypts a snapshot. If that fails, prints a note and returns nothing. */
+  private Optional<OpenedSnapshot> open(SnapshotDownloads downloads, Entry entry)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(OpenedSnapshot.of(downloads.fetch(key), opener::unseal));
+      return Optional.of(OpenedSnapshot.of(downloads.fetch(entry), opener::unseal));
     } catch (ExplainedException failure) {
-      recovery.context().note("Not searched: %s: %s".formatted(key, failure.getMessage()));
+      recovery.context().note("Not searched: %s: %s".formatted(entry.name(), failure.getMessage()));
       return Optional.empty();
     }
   }

@@ -30,15 +30,14 @@ import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.Origin;
@@ -63,12 +62,13 @@ final class SnapshotWalk implements AutoCloseable {
   private final Interaction mode;
   private final String argument;
   private final SearchTexts texts;
-  private final Task<OlderSnapshots> history = Task.once(this::listHistory);
+
   private final DeclinedPlans declined = new DeclinedPlans();
 
   /** The user's request, plus the exclusions that the user has added at approval prompts so far. */
   private RecoveryRequest request;
 
+  private Optional<SnapshotHistory> history = Optional.empty();
   private Optional<SnapshotPlan> plan = Optional.empty();
   private Optional<Outcome> outcome = Optional.empty();
   private Optional<AbsentPaths> absentPaths = Optional.empty();
@@ -186,13 +186,11 @@ final class SnapshotWalk implements AutoCloseable {
         plan().isEmpty(),
         details.selected(),
         details.matching(),
-        countOlder(mode.allows(Question.SEARCH_OTHER)));
+        nextOlder(mode.allows(Question.SEARCH_OTHER)));
   }
 
   private Event declined() {
-    return new Declined(
-        plan().run().request().selection().paths(),
-        option.chosen().orElseThrow().newestFirst().size());
+    return new Declined(plan().run().request().selection().paths(), numberOf(option.chosen()));
   }
 
   private Event review() throws IOException, InterruptedException {
@@ -220,7 +218,7 @@ final class SnapshotWalk implements AutoCloseable {
         result.absent(),
         isSaid ? List.of() : details.matching(),
         isSaid ? List.of() : details.onlyOverwritten(),
-        countOlder(mode.allows(Question.SEARCH_OTHER) || !result.absent().isEmpty()));
+        nextOlder(mode.allows(Question.SEARCH_OTHER) || !result.absent().isEmpty()));
   }
 
   private Result judge(Outcome result) {
@@ -238,7 +236,7 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private Event ask(Search search) throws IOException, InterruptedException {
-    OlderSnapshots candidates = oldest(search.candidates());
+    OlderSnapshots candidates = from(search.start());
     if (search.reason() == Reason.EMPTY_PLAN) {
       ApprovalPrompt view = recovery.viewOf(plan());
       RunResult result = RunResult.of(List.of(), plan().run().plan().skipped(), List.of());
@@ -298,7 +296,7 @@ final class SnapshotWalk implements AutoCloseable {
       // snapshot now to free disk space for the search.
       seen.close();
     }
-    SnapshotSearch pass = new SnapshotSearch(recovery, opener, oldest(search.candidates()));
+    SnapshotSearch pass = new SnapshotSearch(recovery, opener, from(search.start()));
     RecoveryRequest narrowed = request.with(request.selection().with(search.paths()));
     Optional<SnapshotPlan> found =
         switch (search.reason()) {
@@ -313,7 +311,8 @@ final class SnapshotWalk implements AutoCloseable {
       List<String> upgrades = pass.kvUpgradesBefore(seen);
       upgrades.forEach(context::print);
       foundKvUpgrade |= !upgrades.isEmpty();
-      isExhausted |= search.reason() == Reason.DECLINED && search.candidates() >= countOlder(true);
+      int next = nextOlder(true);
+      isExhausted |= search.reason() == Reason.DECLINED && (next == 0 || search.start() <= next);
       return new Exhausted();
     }
     try (seen) {
@@ -330,27 +329,29 @@ final class SnapshotWalk implements AutoCloseable {
   private void compareWithDeclined(SnapshotPlan seen) throws IOException, InterruptedException {
     declined.add(seen, plan());
     laterEdits = findLaterEdits(seen);
-    Optional<SnapshotName> requested = option.atChosenTime();
-    if (requested.isPresent() && !plan().location().endsWith("/" + requested.get().key())) {
-      texts.wentFurtherBack(requested.get(), plan().opened().takenAt());
+    Optional<Entry> requested = option.atChosenTime();
+    if (requested.isPresent() && !plan().location().equals(requested.get().location())) {
+      texts.wentFurtherBack(requested.get().time(), plan().opened().takenAt());
     }
   }
 
   private LaterEdits findLaterEdits(SnapshotPlan seen) throws IOException, InterruptedException {
-    Optional<String> next = history.run().after(plan().location());
+    Optional<Entry> next =
+        history().after(plan().location()).stream()
+            .filter(entry -> !entry.beforeRestore())
+            .findFirst();
     if (next.isEmpty() || !plan().couldBeUndone()) {
       return LaterEdits.NONE;
     }
     try {
-      if (seen.location().endsWith("/" + next.get())) {
+      if (seen.location().equals(next.get().location())) {
         return LaterEdits.between(plan(), seen);
       }
       // The newer snapshot's keyring opens this one without another prompt.
-      try (SelectedSnapshot selected = SnapshotSelector.select(context, next.get());
-          OpenedSnapshot opened =
-              OpenedSnapshot.of(
-                  TemporarySnapshot.copy(context, selected),
-                  sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
+      try (OpenedSnapshot opened =
+          OpenedSnapshot.of(
+              TemporarySnapshot.copy(context, history().select(next.get())),
+              sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
         return LaterEdits.between(
             plan(),
             recovery.plan(
@@ -378,7 +379,7 @@ final class SnapshotWalk implements AutoCloseable {
   private void say(Remark remark) throws IOException, InterruptedException {
     switch (remark.hint()) {
       case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
-      case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(oldest(countOlder(true)));
+      case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(from(nextOlder(true)));
       case RESULT_OF_EMPTY_PLAN -> {
         showPostponed();
         hintAtAccess();
@@ -386,7 +387,10 @@ final class SnapshotWalk implements AutoCloseable {
       }
       case NOTHING_AT_PATHS -> texts.nothingAtPaths(remark.paths());
       case DAMAGE_MAY_BE_OLDER -> {
-        texts.damageMayBeOlder(plan().opened().file().clusterName().map(_ -> historyCommand()));
+        texts.damageMayBeOlder(
+            plan().opened().file().isInHistory()
+                ? Optional.of(historyCommand())
+                : Optional.empty());
         hintAtAccess();
       }
       case RUN_AGAIN_FOR_DELETIONS -> texts.runAgainForDeletions();
@@ -437,38 +441,52 @@ final class SnapshotWalk implements AutoCloseable {
     return SnapshotFile.find(argument).isEmpty() && SnapshotSelector.until(argument).isPresent();
   }
 
-  private OlderSnapshots listHistory() throws IOException, InterruptedException {
-    return mode.needsSinglePlan() || !isSelectedByTime()
-        ? OlderSnapshots.none(context)
-        : OlderSnapshots.all(context);
+  private boolean maySearch() {
+    return !mode.needsSinglePlan() && isSelectedByTime();
+  }
+
+  private SnapshotHistory history() throws IOException, InterruptedException {
+    if (history.isEmpty()) {
+      history = Optional.of(SnapshotHistory.open(context));
+    }
+    return history.get();
+  }
+
+  /** Returns the snapshots before this one that are left to search. */
+  private Optional<OlderSnapshots> before(String location)
+      throws IOException, InterruptedException {
+    return maySearch() && !isExhausted
+        ? OlderSnapshots.before(context, history(), location)
+        : Optional.empty();
   }
 
   /**
-   * Returns how many snapshots older than the current plan's are left to search.
+   * Returns the number of the first snapshot before the current plan's that is left to search, as
+   * {@link SearchPolicy} counts.
    *
-   * @param isNeeded whether the count matters. If not, this returns 0 without listing the S3 bucket
+   * @param isNeeded whether the number matters. If not, this returns 0 without reading the history
    */
-  private int countOlder(boolean isNeeded) throws IOException, InterruptedException {
-    return isNeeded && !isExhausted
-        ? history.run().before(plan().location()).newestFirst().size()
-        : 0;
+  private int nextOlder(boolean isNeeded) throws IOException, InterruptedException {
+    return isNeeded ? numberOf(before(plan().location())) : 0;
   }
 
-  private OlderSnapshots oldest(int count) throws IOException, InterruptedException {
-    List<ListedSnapshot> all = history.run().newestFirst();
-    return new OlderSnapshots(context, all.subList(all.size() - count, all.size()));
+  private static int numberOf(Optional<OlderSnapshots> snapshots) {
+    return snapshots.map(older -> older.start() + 1).orElse(0);
+  }
+
+  private OlderSnapshots from(int number) throws IOException, InterruptedException {
+    return new OlderSnapshots(context, history(), number - 1);
   }
 
   private OlderOption optionAt(TemporarySnapshot file) throws IOException, InterruptedException {
-    return mode.allows(Question.SEARCH_OTHER)
-        ? new OlderOption(
-            history.run(),
-            isExhausted ? OlderSnapshots.none(context) : history.run().before(file.location()))
+    return mode.allows(Question.SEARCH_OTHER) && maySearch()
+        ? OlderOption.of(context, history(), before(file.location()))
         : OlderOption.none(context);
   }
 
   @Override
   public void close() throws IOException {
+    history.ifPresent(SnapshotHistory::close);
     if (plan.isPresent()) {
       plan.get().close();
     }

@@ -67,6 +67,14 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns the history that contains the snapshot, or nothing for a single file. It shares the
+   * snapshot's connection, so don't close it.
+   */
+  default Optional<SnapshotHistory> history() {
+    return Optional.empty();
+  }
+
   /** Opens the snapshot. The caller closes the stream. */
   InputStream open(Instant deadline) throws IOException, InterruptedException;
 

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 
@@ -26,9 +26,9 @@ public final class SnapshotDownloads implements AutoCloseable {
   private static final int FREE_SPACE_FACTOR = 10;
 
   private final CommandContext context;
-  private final CatalogConnection store;
-  private final Map<String, ListedSnapshot> successors = new HashMap<>();
-  private final Map<String, Download> started = new HashMap<>();
+  private final SnapshotHistory history;
+  private final Map<Entry, Entry> successors = new HashMap<>();
+  private final Map<Entry, Download> started = new HashMap<>();
 
   private record Download(ExecutorService thread, Future<TemporarySnapshot> copy) {}
 
@@ -37,35 +37,34 @@ public final class SnapshotDownloads implements AutoCloseable {
    *
    * @param series the snapshots, in the order in which the caller will probably fetch them
    */
-  public SnapshotDownloads(
-      CommandContext context, CatalogConnection store, List<ListedSnapshot> series) {
+  public SnapshotDownloads(CommandContext context, SnapshotHistory history, List<Entry> series) {
     this.context = context;
-    this.store = store;
+    this.history = history;
     for (int i = 1; i < series.size(); i++) {
-      successors.put(series.get(i - 1).name().key(), series.get(i));
+      successors.put(series.get(i - 1), series.get(i));
     }
   }
 
   /**
-   * Returns a verified local copy of the snapshot with this S3 key. The caller closes the copy. Its
-   * SHA-256 isn't computed, because only a plan needs that; see {@link TemporarySnapshot#hash}.
+   * Returns a verified local copy of a snapshot. The caller closes the copy. Its SHA-256 isn't
+   * computed, because only a plan needs that; see {@link TemporarySnapshot#hash}.
    */
-  public TemporarySnapshot fetch(String key) throws IOException, InterruptedException {
-    if (!started.containsKey(key)) {
+  public TemporarySnapshot fetch(Entry entry) throws IOException, InterruptedException {
+    if (!started.containsKey(entry)) {
       cancel();
     }
-    if (successors.containsKey(key)) {
-      start(successors.get(key));
+    if (successors.containsKey(entry)) {
+      start(successors.get(entry));
     }
-    Download download = started.get(key);
+    Download download = started.get(entry);
     if (download != null) {
       try {
         TemporarySnapshot copy = Task.await(download.copy());
-        started.remove(key);
+        started.remove(entry);
         download.thread().close();
         return copy;
       } catch (DamagedArchiveException damaged) {
-        started.remove(key);
+        started.remove(entry);
         download.thread().close();
         throw damaged;
       } catch (IOException failure) {
@@ -74,11 +73,11 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancel();
       }
     }
-    return TemporarySnapshot.copy(context, SnapshotInBucket.select(store, key));
+    return TemporarySnapshot.copy(context, history.select(entry));
   }
 
-  private void start(ListedSnapshot next) throws IOException, InterruptedException {
-    if (next.name().beforeRestore()
+  private void start(Entry next) throws IOException, InterruptedException {
+    if (next.beforeRestore()
         || next.isArchived()
         || context.temporaryFolder().toFile().getUsableSpace()
             < FREE_SPACE_FACTOR * next.sizeBytes()) {
@@ -88,7 +87,7 @@ public final class SnapshotDownloads implements AutoCloseable {
     try {
       // Send the first request from the caller's thread, because renewing AWS credentials can
       // prompt for an MFA code.
-      selected = SnapshotInBucket.select(store, next.name().key());
+      selected = history.select(next);
     } catch (ExplainedException reportedWhenItIsFetched) {
       return;
     }
@@ -96,7 +95,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("download-ahead").factory());
     started.put(
-        next.name().key(),
+        next,
         new Download(
             thread, thread.submit(() -> TemporarySnapshot.copyInBackground(context, selected))));
   }

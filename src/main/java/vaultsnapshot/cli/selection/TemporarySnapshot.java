@@ -209,6 +209,11 @@ public final class TemporarySnapshot implements AutoCloseable {
         : Optional.empty();
   }
 
+  /** Returns whether the snapshot is part of a history, which {@code diff --since} can read. */
+  public boolean isInHistory() {
+    return original.history().isPresent();
+  }
+
   /**
    * Returns whether the snapshot's S3 metadata has this cluster ID. It is always false for a local
    * file.

@@ -3,10 +3,7 @@ package vaultsnapshot.cli.selection;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ObjectMetadata;
-import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
 
 /**
  * The gap between the time that the user asked for and the earlier snapshot that this time
@@ -20,9 +17,9 @@ public record UncoveredTime(Instant snapshotTime, Instant asked, Optional<Next> 
   /**
    * The first snapshot after the requested time.
    *
-   * @param key the snapshot's S3 key
+   * @param name the argument that selects the snapshot
    */
-  public record Next(String key, Instant time) {}
+  public record Next(String name, Instant time) {}
 
   /**
    * Returns the gap between the time in {@code argument} and the selected snapshot. Returns nothing
@@ -32,30 +29,38 @@ public record UncoveredTime(Instant snapshotTime, Instant asked, Optional<Next> 
   public static Optional<UncoveredTime> of(String argument, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     Optional<Instant> asked = TimeConverter.timeOfDay(argument);
-    if (asked.isEmpty() || !(selected instanceof SnapshotInBucket stored)) {
+    if (asked.isEmpty() || selected.history().isEmpty()) {
       return Optional.empty();
     }
-    SnapshotName name = stored.name().orElseThrow();
-    Instant takenAt = stored.takenAt().orElseThrow();
-    if (!asked.get().isAfter(takenAt) || asked.get().equals(name.scheduledAt())) {
+    Instant takenAt = selected.takenAt().orElseThrow();
+    if (!asked.get().isAfter(takenAt)) {
+      return Optional.empty();
+    }
+
+    SnapshotHistory history = selected.history().orElseThrow();
+    int position =
+        history
+            .positionOf(selected.location())
+            .orElseThrow(() ->
+                new ExplainedException(
+                    selected.location()
+                        + " was deleted while this command ran. Run the command again."));
+    Instant listedAt = history.get(position).orElseThrow().time();
+    if (asked.get().equals(listedAt)) {
       return Optional.empty();
     }
     return Optional.of(
-        new UncoveredTime(
-            takenAt, asked.get(), findNext(stored.store().catalog(), name, asked.get())));
+        new UncoveredTime(takenAt, asked.get(), findNext(history, listedAt, asked.get())));
   }
 
-  private static Optional<Next> findNext(
-      SnapshotCatalog catalog, SnapshotName selected, Instant asked)
+  private static Optional<Next> findNext(SnapshotHistory history, Instant start, Instant asked)
       throws IOException, InterruptedException {
-    for (ListedSnapshot listed : catalog.list().reversed()) {
-      SnapshotName name = listed.name();
+    for (SnapshotHistory.Entry entry : history.since(start).reversed()) {
       // Skip pre-restore backups, as selecting a snapshot by time does.
-      if (!name.beforeRestore() && !name.scheduledAt().isBefore(selected.scheduledAt())) {
-        Optional<Instant> takenAt =
-            catalog.find(name).map(object -> ObjectMetadata.takenAt(name, object));
-        if (takenAt.filter(asked::isBefore).isPresent()) {
-          return Optional.of(new Next(name.key(), takenAt.get()));
+      if (!entry.beforeRestore()) {
+        Optional<Instant> takenAt = history.takenAt(entry).filter(asked::isBefore);
+        if (takenAt.isPresent()) {
+          return Optional.of(new Next(entry.name(), takenAt.get()));
         }
       }
     }

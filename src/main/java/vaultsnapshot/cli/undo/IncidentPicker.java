@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;
@@ -32,10 +33,11 @@ final class IncidentPicker {
    */
   record Range(String from, Optional<String> to) {}
 
-  IncidentPicker(ClusterAccess access, Scope scope) throws IOException, InterruptedException {
+  IncidentPicker(ClusterAccess access, SnapshotHistory history, Scope scope)
+      throws IOException, InterruptedException {
     this.context = access.context();
     this.scope = scope;
-    this.changes = new RecentChanges(access, scope);
+    this.changes = new RecentChanges(access, history, scope);
     changes.readPage();
   }
 
@@ -67,7 +69,7 @@ final class IncidentPicker {
     return Optional.empty();
   }
 
-  private String question() {
+  private String question() throws IOException, InterruptedException {
     return rows().isEmpty()
         ? "Read [m]ore snapshots, or [q]uit: "
         : "Plan an undo for a row (e.g. 2) or a range (2-4), %sor [q]uit: "

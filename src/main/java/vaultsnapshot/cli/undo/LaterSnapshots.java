@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.cli.approval.ClusterAccess;
-import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
-import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -16,7 +15,7 @@ import vaultsnapshot.recovery.undo.LostOriginal;
 
 /**
  * Searches the snapshots between an undo's FROM and TO for the last copy of each deleted mount or
- * transit key. Searches nothing if FROM is a local file or another tool's snapshot.
+ * transit key. Searches nothing if FROM isn't part of a history.
  */
 final class LaterSnapshots {
   private final ClusterAccess access;
@@ -42,7 +41,7 @@ final class LaterSnapshots {
   }
 
   /**
-   * Maps the path of each deleted mount or transit key to the S3 URI of the last snapshot that
+   * Maps the path of each deleted mount or transit key to the location of the last snapshot that
    * still contains it. Only the first call searches. Later calls, made after the user has narrowed
    * the plan, reuse its result.
    */
@@ -56,37 +55,32 @@ final class LaterSnapshots {
 
   private Map<String, String> search(List<LostOriginal> originals)
       throws IOException, InterruptedException {
-    String from = first.location();
-    if (originals.isEmpty()
-        || !(first instanceof SnapshotInBucket)
-        || CatalogConnection.foreignKey(from).isPresent()) {
+    Optional<SnapshotHistory> history = first.history();
+    if (originals.isEmpty() || history.isEmpty()) {
       return Map.of();
     }
-    try (CatalogConnection store = CatalogConnection.openFor(access.context(), from)) {
-      List<String> between =
-          store.catalog().list().reversed().stream()
-              .dropWhile(snapshot -> !from.endsWith("/" + snapshot.name().key()))
-              .skip(1)
-              .takeWhile(snapshot -> !to.orElse("").endsWith("/" + snapshot.name().key()))
-              .map(snapshot -> snapshot.name().key())
-              .toList();
-      Map<String, String> locations = new TreeMap<>();
-      LostOriginal.findLast(
-              originals, between.size(), (index, wanted) -> read(store, between.get(index), wanted))
-          .forEach(
-              (path, index) -> locations.put(path, store.settings().location(between.get(index))));
-      return locations;
-    }
+    List<SnapshotHistory.Entry> between =
+        history.get().after(first.location()).stream()
+            .takeWhile(entry -> !to.equals(Optional.of(entry.location())))
+            .toList();
+    Map<String, String> locations = new TreeMap<>();
+    LostOriginal.findLast(
+            originals,
+            between.size(),
+            (index, wanted) -> read(history.get(), between.get(index), wanted))
+        .forEach((path, index) -> locations.put(path, between.get(index).location()));
+    return locations;
   }
 
-  private List<LostOriginal> read(CatalogConnection store, String key, List<LostOriginal> wanted)
+  private List<LostOriginal> read(
+      SnapshotHistory history, SnapshotHistory.Entry entry, List<LostOriginal> wanted)
       throws IOException, InterruptedException {
     access
         .context()
         .note(
-            "Searching %s for the last copy of each deleted mount and transit key.".formatted(key));
-    try (TemporarySnapshot file =
-            TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));
+            "Searching %s for the last copy of each deleted mount and transit key."
+                .formatted(entry.name()));
+    try (TemporarySnapshot file = TemporarySnapshot.copy(access.context(), history.select(entry));
         OpenSnapshot snapshot = access.unsealer().unsealWith(file.read(), keys)) {
       return LostOriginal.presentIn(snapshot, wanted);
     } catch (ExplainedException unreadable) {
@@ -94,7 +88,7 @@ final class LaterSnapshots {
           .context()
           .note(
               "Can't read %s, so the search continues with older snapshots only: %s"
-                  .formatted(key, unreadable.getMessage()));
+                  .formatted(entry.name(), unreadable.getMessage()));
       return List.of();
     }
   }

@@ -66,7 +66,7 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
           offer(
               "To revert all of those changes",
               longer.get(),
-              end().next().map(UncoveredTime.Next::key)));
+              end().next().map(UncoveredTime.Next::name)));
     }
     if (shorter.isPresent() && hasChangesInside(shorter.get())) {
       text.append(

@@ -35,6 +35,7 @@ import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -191,8 +192,16 @@ public final class UndoCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     execution.checkCluster();
     checkToken(execution);
-    IncidentPicker picker =
-        new IncidentPicker(execution.access(), arguments.scope(context.namespace()));
+    try (SnapshotHistory history = SnapshotHistory.open(execution.context())) {
+      IncidentPicker picker =
+          new IncidentPicker(execution.access(), history, arguments.scope(context.namespace()));
+      return undoPicked(picker, arguments, execution);
+    }
+  }
+
+  private RunResult undoPicked(
+      IncidentPicker picker, UndoArguments arguments, PlanExecution execution)
+      throws IOException, InterruptedException {
     while (true) {
       Optional<IncidentPicker.Range> range = picker.pick();
       if (range.isEmpty()) {

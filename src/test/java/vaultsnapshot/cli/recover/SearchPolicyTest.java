@@ -85,7 +85,7 @@ final class SearchPolicyTest {
       case ASK, SEARCH -> {
         Search search = state.queue().getFirst();
         yield "%s %s %s %d"
-            .formatted(step, search.reason(), letters(search.paths()), search.candidates());
+            .formatted(step, search.reason(), letters(search.paths()), search.start());
       }
     };
   }

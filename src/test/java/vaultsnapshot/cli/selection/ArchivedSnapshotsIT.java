@@ -117,7 +117,11 @@ FROM                  UNTIL                 CHANGES
             false,
             InstantSource.system());
     List<String> keys = new ArrayList<>();
-    OlderSnapshots.all(context).before("s3://" + bucket + "/" + NEWER).search(keys::add);
+    try (SnapshotHistory history = SnapshotHistory.open(context)) {
+      OlderSnapshots.before(context, history, "s3://" + bucket + "/" + NEWER)
+          .orElseThrow()
+          .search(entry -> keys.add(entry.name()));
+    }
     return keys;
   }
 

@@ -1,0 +1,99 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import vaultsnapshot.cli.terminal.CommandContext;
+
+/** The snapshots of one cluster in the order of time, from which a command selects and searches. */
+public interface SnapshotHistory extends AutoCloseable {
+  /**
+   * A snapshot in a history.
+   *
+   * @param name the argument that selects exactly this snapshot, which messages show
+   * @param location the snapshot's S3 URI or absolute path
+   * @param time the time by which the history is ordered; see {@link #takenAt}
+   * @param beforeRestore whether this is the backup that preceded a restore, which may contain the
+   *     bad data that led to the restore
+   * @param isArchived whether the snapshot is in an archive storage class
+   */
+  record Entry(
+      String name,
+      String location,
+      Instant time,
+      long sizeBytes,
+      boolean beforeRestore,
+      boolean isArchived) {}
+
+  /** Opens the history that the command's options and variables specify. The caller closes it. */
+  static SnapshotHistory open(CommandContext context) throws IOException, InterruptedException {
+    return new CatalogHistory(CatalogConnection.open(context));
+  }
+
+  /**
+   * Returns the entry at a position, where 0 is the newest, or nothing after the oldest. Each
+   * position may cost a request, so read only as far as needed.
+   */
+  Optional<Entry> get(int position) throws IOException, InterruptedException;
+
+  /**
+   * Returns when a snapshot was taken, which can be later than its entry's time. Returns nothing if
+   * that is unknown, as after a deletion.
+   */
+  Optional<Instant> takenAt(Entry entry) throws IOException, InterruptedException;
+
+  /** Returns why a snapshot can't be read now, or nothing if it is readable. */
+  Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
+
+  /**
+   * Selects a snapshot for reading. The result shares this history's connection, so don't close it.
+   */
+  SelectedSnapshot select(Entry entry) throws IOException, InterruptedException;
+
+  /** Returns the error message for when the history has no snapshot. */
+  String notFound() throws IOException, InterruptedException;
+
+  /** Returns the position of the newest entry that matches. */
+  default OptionalInt positionOf(Predicate<Entry> wanted) throws IOException, InterruptedException {
+    for (int position = 0; get(position).isPresent(); position++) {
+      if (wanted.test(get(position).orElseThrow())) {
+        return OptionalInt.of(position);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  default OptionalInt positionOf(String location) throws IOException, InterruptedException {
+    return positionOf(entry -> entry.location().equals(location));
+  }
+
+  /** Returns at most {@code limit} entries, starting at a position. */
+  default List<Entry> newestFirst(int start, int limit) throws IOException, InterruptedException {
+    List<Entry> entries = new ArrayList<>();
+    while (entries.size() < limit && get(start + entries.size()).isPresent()) {
+      entries.add(get(start + entries.size()).orElseThrow());
+    }
+    return entries;
+  }
+
+  /** Returns the entries at or after a time, newest first. */
+  default List<Entry> since(Instant time) throws IOException, InterruptedException {
+    return newestFirst(
+        0, positionOf(entry -> entry.time().isBefore(time)).orElse(Integer.MAX_VALUE));
+  }
+
+  /**
+   * Returns the entries that follow the snapshot at a location, oldest first. There are none if the
+   * history lacks that snapshot.
+   */
+  default List<Entry> after(String location) throws IOException, InterruptedException {
+    return newestFirst(0, positionOf(location).orElse(0)).reversed();
+  }
+
+  @Override
+  void close();
+}
