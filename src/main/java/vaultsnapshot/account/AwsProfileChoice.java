@@ -11,6 +11,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
+import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
@@ -74,6 +75,13 @@ public final class AwsProfileChoice {
   public Optional<String> namedRegion(Optional<String> configured) throws InvalidInputException {
     String profile = requireProfile(typedProfile.or(() -> configured));
     Optional<String> ofProfile = files().setting(profile, ProfileProperty.REGION);
+    // A Region becomes part of host names, and so of errors and DNS queries.
+    if (typedRegion.isEmpty()
+        && variables.region().filter(SecretLookalikes::mayBeSecret).isPresent()) {
+      throw new InvalidInputException(
+          "Configuration error",
+          "AWS_REGION or AWS_DEFAULT_REGION looks like a secret. Set it to a Region such as eu-central-1.");
+    }
     return typedRegion.or(variables::region).or(() -> ofProfile);
   }
 
@@ -146,7 +154,9 @@ public final class AwsProfileChoice {
     }
     throw new InvalidInputException(
         "Configuration error",
-        Printable.line("The AWS profile '%s' from %s %s".formatted(name, origin(chosen), problem)));
+        Printable.line(
+            "The AWS profile %s from %s %s"
+                .formatted(SecretLookalikes.quote(name), origin(chosen), problem)));
   }
 
   private synchronized ProfileFiles files() throws InvalidInputException {

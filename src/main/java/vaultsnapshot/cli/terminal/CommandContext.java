@@ -46,6 +46,9 @@ public record CommandContext(
     Path workingDirectory) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
+  private static final List<String> PARTS_OF_PATHS =
+      List.of("VAULT_NAMESPACE", "BAO_NAMESPACE", "SNAPSHOT_PREFIX", "TMPDIR", "XDG_STATE_HOME");
+
   /** Creates a context that ignores a samconfig.toml in the current directory. */
   public CommandContext(
       Map<String, String> variables,
@@ -304,9 +307,14 @@ public record CommandContext(
     return withStreams(in, out, err, other);
   }
 
-  /** Returns a copy of this context that redacts these secrets on standard error. */
+  /**
+   * Returns a copy of this context that redacts these secrets on standard error, and any in the
+   * variables that become part of paths.
+   */
   public CommandContext hiding(SecretsInArguments secrets) {
-    return withStreams(in, out, new SafeOutput(err, secrets), layouts);
+    List<String> values =
+        PARTS_OF_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
+    return withStreams(in, out, new SafeOutput(err, secrets.and(values)), layouts);
   }
 
   /** Returns a copy of this context that prints nothing to standard error. */

@@ -3,10 +3,9 @@ package vaultsnapshot.cli.terminal;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import vaultsnapshot.core.config.SecretLookalikes;
 
 /**
  * Finds command-line arguments that look like a Vault token or an unseal key, and hides them in
@@ -15,40 +14,6 @@ import java.util.stream.Stream;
  */
 public final class SecretsInArguments {
   public static final SecretsInArguments NONE = new SecretsInArguments(List.of());
-
-  private static final Pattern TOKEN =
-      Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
-
-  /**
-   * Matches a key in hexadecimal. Unseal, recovery and seal keys have 32 or 33 bytes, and are
-   * written in hexadecimal or Base64.
-   */
-  private static final Pattern HEX_KEY = Pattern.compile("\\p{XDigit}{64,}+");
-
-  private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
-
-  /**
-   * The fewest capital letters that text needs to count as a Base64 key. A long path can consist
-   * entirely of Base64 characters, but has fewer capitals than a key.
-   */
-  private static final int MIN_CAPITALS = 6;
-
-  /**
-   * Matches an irregularity, which is a sign of random text: a switch between lowercase, uppercase
-   * and digits that doesn't start a capitalized word.
-   */
-  private static final Pattern IRREGULARITY =
-      Pattern.compile(
-          "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
-
-  /**
-   * The most irregularities (switches between lowercase, uppercase and digits) that 43 characters
-   * may have and still count as part of a path. Each slash allows one more. A random Base64 key of
-   * that length has about 19.
-   */
-  private static final int MAX_IRREGULARITIES = 4;
-
-  private static final int KEY_LENGTH = 43;
 
   /**
    * The minimum length at which a slash-separated part of a secret is also hidden on its own. A
@@ -69,6 +34,13 @@ public final class SecretsInArguments {
     }
   }
 
+  /** Returns an object that also hides the secrets in these values. */
+  SecretsInArguments and(List<String> values) {
+    SecretsInArguments all = new SecretsInArguments(values);
+    all.patterns.addAll(patterns);
+    return all;
+  }
+
   public static boolean hasSecret(String argument) {
     return !secretsIn(argument).isEmpty();
   }
@@ -77,29 +49,7 @@ public final class SecretsInArguments {
     if (exists(argument)) {
       return List.of();
     }
-    Stream<String> base64 =
-        find(BASE64_KEY, argument)
-            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS)
-            .filter(text -> !isPath(text));
-    return Stream.concat(Stream.concat(find(TOKEN, argument), find(HEX_KEY, argument)), base64)
-        .toList();
-  }
-
-  /**
-   * Returns whether text made of Base64 characters is a path, not a key. Every substring as long as
-   * a key must read like words, because a key can be pasted into a path.
-   */
-  private static boolean isPath(String text) {
-    return text.contains("/")
-        && text.matches("[^+=]*")
-        && IntStream.rangeClosed(0, text.length() - KEY_LENGTH)
-            .mapToObj(start -> text.substring(start, start + KEY_LENGTH))
-            .allMatch(SecretsInArguments::readsAsWords);
-  }
-
-  private static boolean readsAsWords(String text) {
-    long slashes = text.chars().filter(character -> character == '/').count();
-    return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
+    return SecretLookalikes.findIn(argument);
   }
 
   /**
@@ -108,10 +58,6 @@ public final class SecretsInArguments {
    */
   private static boolean exists(String argument) {
     return new File(argument).exists();
-  }
-
-  private static Stream<String> find(Pattern secret, String argument) {
-    return secret.matcher(argument).results().map(MatchResult::group);
   }
 
   public boolean isEmpty() {

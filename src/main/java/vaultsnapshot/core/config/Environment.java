@@ -35,13 +35,13 @@ public record Environment(Map<String, String> variables, Problems problems) {
   }
 
   /**
-   * Reports a variable's value as invalid. The message quotes the value, so don't use this for
-   * secrets.
+   * Reports a variable's value as invalid. The message quotes the value unless it looks like a
+   * secret. Don't use this for a variable that is meant to hold one.
    *
    * @param advice the rest of the message after "NAME is 'value'", including its leading
    *     punctuation, such as ". Use stream or tmp"
    */
   public void refuse(String name, String advice) {
-    problems.add(name, "is '" + text(name).orElse("") + "'" + advice);
+    problems.add(name, "is " + SecretLookalikes.quote(text(name).orElse("")) + advice);
   }
 }

@@ -48,19 +48,21 @@ public final class VaultAddressParser {
 
   /** Reads the addresses in {@code VAULT_ADDR}, which are separated by commas. */
   public static List<URI> read(Environment environment) {
-    return Stream.of(environment.required(VARIABLE, EXAMPLE).split("[,\\s]+"))
+    String value = environment.required(VARIABLE, EXAMPLE);
+    // Test the whole value, because the parts of a split secret can look harmless.
+    boolean isQuotable = !value.contains("@") && !SecretLookalikes.mayBeSecret(value);
+    return Stream.of(value.split("[,\\s]+"))
         .filter(text -> !text.isEmpty())
-        .flatMap(text -> read(text, environment.problems()).stream())
+        .flatMap(text -> read(text, isQuotable, environment.problems()).stream())
         .distinct()
         .toList();
   }
 
-  private static Optional<URI> read(String text, Problems problems) {
+  private static Optional<URI> read(String text, boolean isQuotable, Problems problems) {
     try {
       return Optional.of(parse(text));
     } catch (UnusableAddressException unusable) {
-      // Don't quote text with an @, because it can contain a password.
-      String shown = text.contains("@") ? "an address" : "'" + text + "'";
+      String shown = isQuotable ? "'" + text + "'" : "an address";
       problems.add(
           VARIABLE, "is %s, which %s. Use %s".formatted(shown, unusable.getMessage(), EXAMPLE));
       return Optional.empty();

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
@@ -57,8 +58,13 @@ public final class VaultVariables {
         .filter(bao -> !addresses(bao).equals(addresses(vault)))
         .map(bao ->
             "VAULT_ADDR and BAO_ADDR are different: %s and %s. Unset the variable that points to the wrong cluster."
-                // Drop everything up to an @, because it can contain a password.
-                .formatted(vault.replaceAll(".*@", ""), bao.replaceAll(".*@", "")));
+                .formatted(withoutSecrets(vault), withoutSecrets(bao)));
+  }
+
+  private static String withoutSecrets(String address) {
+    // Drop everything up to an @, because it can contain a password.
+    String rest = address.replaceAll(".*@", "");
+    return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quote(rest) : rest;
   }
 
   private static List<URI> addresses(String text) {
@@ -121,9 +127,12 @@ public final class VaultVariables {
     try {
       return Optional.of(TextDecoder.decode(Files.readAllBytes(Path.of(file))));
     } catch (IOException | InvalidPathException unreadable) {
-      environment
-          .problems()
-          .add(variable, "is '%s', which can't be read. Set it to a PEM file".formatted(file));
+      // Never quote VAULT_CLIENT_KEY, which may hold the key itself in any encoding.
+      String problem =
+          variable.equals("VAULT_CLIENT_KEY")
+              ? "doesn't name a readable file"
+              : "is %s, which can't be read".formatted(SecretLookalikes.quote(file));
+      environment.problems().add(variable, problem + ". Set it to the path of a PEM file");
       return Optional.empty();
     }
   }

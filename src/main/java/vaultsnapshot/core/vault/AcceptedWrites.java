@@ -2,19 +2,21 @@ package vaultsnapshot.core.vault;
 
 import java.io.IOException;
 import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Tracks whether Vault accepted at least one write of a task that sends several. If such a task
- * fails, its exception describes only the last request, and doesn't show whether earlier requests
- * changed anything.
+ * Tracks what became of the writes of a task that sends several. If such a task fails, its
+ * exception describes only the last request, and doesn't show whether earlier requests changed
+ * anything.
  */
 public final class AcceptedWrites {
   private static final ThreadLocal<AcceptedWrites> WATCHING = new ThreadLocal<>();
 
   private boolean any;
+  private boolean anyUnknown;
 
   /**
-   * Runs the task, and records whether any {@link DataApi} write or delete succeeds on the current
+   * Runs the task, and records the outcome of each {@link DataApi} write or delete on the current
    * thread meanwhile.
    */
   public void watch(IoRunnable task) throws IOException, InterruptedException {
@@ -30,10 +32,22 @@ public final class AcceptedWrites {
     return any;
   }
 
+  /** Returns whether a write failed in a way that leaves open whether Vault processed it. */
+  public boolean anyUnknown() {
+    return anyUnknown;
+  }
+
   static void add() {
     AcceptedWrites watching = WATCHING.get();
     if (watching != null) {
       watching.any = true;
+    }
+  }
+
+  static void addFailed(VaultException failure) {
+    AcceptedWrites watching = WATCHING.get();
+    if (watching != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
+      watching.anyUnknown = true;
     }
   }
 }

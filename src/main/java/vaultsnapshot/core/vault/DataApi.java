@@ -235,15 +235,24 @@ public record DataApi(
     VaultRequest request =
         request(VaultOperation.WRITE_SECRET, path, "")
             .withBody(body, secrets.toArray(Secret[]::new));
-    VaultResponse response = requireSuccess(send(request));
-    AcceptedWrites.add();
+    VaultResponse response = change(request);
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
 
   /** Deletes a path. Vault also reports success if the path doesn't exist. */
   public void delete(String path) throws VaultException, InterruptedException {
-    requireSuccess(send(request(VaultOperation.DELETE, path, "")));
-    AcceptedWrites.add();
+    change(request(VaultOperation.DELETE, path, ""));
+  }
+
+  private VaultResponse change(VaultRequest request) throws VaultException, InterruptedException {
+    try {
+      VaultResponse response = requireSuccess(send(request));
+      AcceptedWrites.add();
+      return response;
+    } catch (VaultException failure) {
+      AcceptedWrites.addFailed(failure);
+      throw failure;
+    }
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {

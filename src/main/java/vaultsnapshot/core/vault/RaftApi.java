@@ -60,22 +60,24 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    * @throws UnclearChangeException if the node may have received the complete snapshot, but didn't
    *     respond
    * @throws VaultException if the request failed, and the cluster wasn't changed
-   * @throws IOException if the archive couldn't be read; then the cluster wasn't changed
+   * @throws IOException if the archive couldn't be read
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     try {
-      sender.upload(node, request, body, () -> body.sentBytes() == 0).requireAccepted();
+      sender.upload(node, request, body, () -> body.sentBytes() == 0).requireSuccess();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
       }
-      if (failure.unanswered() && body.sentBytes() > 0) {
-        throw explainLostResponse(failure, body.sentBytes(), sizeBytes);
+      if (failure.outcome() != VaultException.Outcome.UNKNOWN) {
+        throw failure;
       }
-      throw failure;
+      throw body.sentBytes() == 0
+          ? failure.withOutcome(VaultException.Outcome.NOT_SENT)
+          : explainLostResponse(failure, body.sentBytes(), sizeBytes);
     }
   }
 
@@ -110,10 +112,10 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     if (sentBytes > sizeBytes - END_BYTES) {
       throw new UnclearChangeException(
           failure,
-          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault");
+          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault. A listener also drops its response if the upload takes longer than its http_write_timeout");
     }
     return new VaultException.CutOff(
-        "%s. The upload was cut off after %s of %s bytes, so nothing was restored. If it failed within seconds, check the request body limit of any gateway in front of Vault, and Vault's rate limit quotas. Otherwise, increase http_read_timeout in the listener's configuration, for example to 30m"
+        "%s. The upload was cut off after %s of %s bytes, so nothing was restored. If it failed within seconds, check the request body limit of any gateway in front of Vault, and Vault's rate limit quotas. Otherwise, increase http_read_timeout in the listener's configuration, and http_write_timeout if it is set, for example to 30m"
             .formatted(failure.getMessage(), sentBytes, sizeBytes),
         failure);
   }

@@ -74,7 +74,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
     } catch (IOException broken) {
       IOException safe = ConnectionErrorMapper.withoutContent(broken);
       throw failure(
-          "%s. Check the node's log, and the timeouts of load balancers and firewalls"
+          "%s. Check the node's log, http_write_timeout in the listener's configuration, and the timeouts of load balancers and firewalls"
               .formatted(safe.getMessage()),
           safe);
     }
@@ -84,7 +84,6 @@ public final class SnapshotDownload extends BulkReadInputStream {
     return VaultException.broken(
         "%sthe download stopped after %s bytes: %s"
             .formatted(VaultOperation.SNAPSHOT.at(response.address()), bytes, why),
-        true,
         cause);
   }
 }

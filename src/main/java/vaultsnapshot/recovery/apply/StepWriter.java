@@ -109,7 +109,9 @@ public final class StepWriter {
       error = Optional.of(failure);
     }
     boolean wasAccepted = error.isEmpty() || accepted.any();
-    Probe.Reading after = readBack(probe, error, wasAccepted);
+    boolean mayLandLate =
+        accepted.anyUnknown() || error.filter(ExplainedException::canRetry).isPresent();
+    Probe.Reading after = readBack(probe, error, wasAccepted, mayLandLate);
     boolean showsEffect = !(after instanceof Probe.Pending);
     // If Vault accepted a request but the item still has its old state, leave the write's effect
     // unknown, because the read may have come from a lagging standby.
@@ -118,7 +120,7 @@ public final class StepWriter {
     }
     if (!(after instanceof Probe.Done)) {
       // After a refusal, such as a failed check-and-set, any change is someone else's.
-      if (!wasAccepted && error.filter(ExplainedException::canRetry).isEmpty()) {
+      if (!wasAccepted && !mayLandLate) {
         outcomes.refused(items);
       }
       throw error.orElseGet(() -> stillDiffers(after));
@@ -126,11 +128,11 @@ public final class StepWriter {
   }
 
   private Probe.Reading readBack(
-      Probe probe, Optional<ExplainedException> error, boolean wasAccepted)
+      Probe probe, Optional<ExplainedException> error, boolean wasAccepted, boolean mayLandLate)
       throws IOException, InterruptedException {
     boolean isPatient = outcomes.failureCount() < PATIENT_FAILURES;
     try {
-      if (error.isEmpty() || (error.get().canRetry() && isPatient)) {
+      if (error.isEmpty() || (mayLandLate && isPatient)) {
         if (polling.until(STANDBY_DELAY, () -> probe.read() instanceof Probe.Done)) {
           return Probe.DONE;
         }

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
@@ -20,14 +21,31 @@ import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
  *
  * @param keepsRecoveryKeys whether the CLI has made sure that the cluster's current recovery keys
  *     stay valid
+ * @param unsealKeys the keys with which to unseal nodes that seal themselves; empty if the user
+ *     didn't enter them
  */
 public record PlainRestore(
     IncomingSnapshot.Unchanged incoming,
     Task<InputStream> snapshot,
     long sizeBytes,
     RewriteReport report,
-    boolean keepsRecoveryKeys)
+    boolean keepsRecoveryKeys,
+    List<byte[]> unsealKeys)
     implements Replacement {
+
+  public PlainRestore(
+      IncomingSnapshot.Unchanged incoming,
+      Task<InputStream> snapshot,
+      long sizeBytes,
+      RewriteReport report,
+      boolean keepsRecoveryKeys) {
+    this(incoming, snapshot, sizeBytes, report, keepsRecoveryKeys, List.of());
+  }
+
+  /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
+  public PlainRestore withUnsealKeys(List<byte[]> keys) {
+    return new PlainRestore(incoming, snapshot, sizeBytes, report, keepsRecoveryKeys, keys);
+  }
 
   /**
    * Returns this restore without the snapshot's audit devices and plugins that conflict with the
@@ -52,11 +70,12 @@ public record PlainRestore(
 
   private PlainRestore with(Declarations.Fitted fitted, boolean keepsKeys) throws IOException {
     if (fitted.archive().isEmpty()) {
-      return new PlainRestore(incoming, snapshot, sizeBytes, fitted.report(), keepsKeys);
+      return new PlainRestore(
+          incoming, snapshot, sizeBytes, fitted.report(), keepsKeys, unsealKeys);
     }
     RewrittenArchive archive = fitted.archive().get();
     return new PlainRestore(
-        incoming, archive::open, archive.sizeBytes(), fitted.report(), keepsKeys);
+        incoming, archive::open, archive.sizeBytes(), fitted.report(), keepsKeys, unsealKeys);
   }
 
   @Override
@@ -64,7 +83,7 @@ public record PlainRestore(
     ClusterComparison comparison = incoming.comparison();
     restore.apply(snapshot, sizeBytes, comparison.newCluster(), beforeEnd);
     if (!comparison.mayEndSealed()) {
-      restore.requireActiveNode();
+      restore.unseal(unsealKeys);
     }
   }
 }

@@ -146,6 +146,18 @@ final class RaftRestoreTest {
         .hasMessageContaining("returned " + status);
   }
 
+  /**
+   * Only Vault's own refusal settles an upload, and "internal error" may come after the restore.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {200, 302, 307, 403, 413, 500})
+  void responseThatProvesNothingIsUnclear(int status) {
+    node.answer(
+        RESTORE,
+        status == 500 ? FakeVault.error(500, "internal error") : FakeVault.json(status, "<html>"));
+    assertThatThrownBy(() -> restore(100_000)).isInstanceOf(UnclearChangeException.class);
+  }
+
   private void restore(int sizeBytes) throws IOException, InterruptedException {
     restore(TestVaultClient.settings(node.address()), sizeBytes, false);
   }

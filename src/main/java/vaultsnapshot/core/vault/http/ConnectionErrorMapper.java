@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
@@ -53,8 +54,14 @@ public final class ConnectionErrorMapper {
     if (failure instanceof TlsSockets.ClosedSilently) {
       String observed = prefix + "the connection was closed before the TLS handshake";
       return new VaultException.NoTarget(
-          VaultException.broken(observed + ". " + CHECK_LOGS, true, failure)
-              .withObservation(observed));
+          VaultException.broken(observed + ". " + CHECK_LOGS, failure).withObservation(observed));
+    }
+    if (failure instanceof SSLException
+        && !(failure instanceof SSLHandshakeException)
+        && hasResponded) {
+      return VaultException.broken(
+          "%sthe TLS connection broke (%s). %s".formatted(prefix, failure.getMessage(), CHECK_LOGS),
+          failure);
     }
     if (failure instanceof SSLException tls) {
       return explain(settings, address, prefix, tls);
@@ -63,7 +70,7 @@ public final class ConnectionErrorMapper {
       String reason =
           "the name %s can't be resolved. Check its spelling and the DNS settings"
               .formatted(VaultAddressParser.host(proxy.orElse(address)));
-      return VaultException.broken(prefix + reason, false, failure);
+      return VaultException.broken(prefix + reason, failure);
     }
     if (failure instanceof ConnectTimeoutException
         || failure instanceof ConnectException
@@ -73,16 +80,15 @@ public final class ConnectionErrorMapper {
               ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
               : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection";
       String observed = "%sno connection (%s)".formatted(prefix, failure.getMessage());
-      return VaultException.broken(observed + ". " + hint, false, failure)
-          .withObservation(observed);
+      return VaultException.broken(observed + ". " + hint, failure).withObservation(observed);
     }
     IOException safe = withoutContent(failure);
     String reason = unanswered(settings, address, request.operation(), safe, hasResponded);
     if (hasResponded && isHangingLogin(request.operation(), safe)) {
-      return VaultException.broken(prefix + reason + ". " + CHECK_AUDIT_DEVICES, true, safe)
+      return VaultException.broken(prefix + reason + ". " + CHECK_AUDIT_DEVICES, safe)
           .withObservation(prefix + reason);
     }
-    return VaultException.broken(prefix + reason, true, safe);
+    return VaultException.broken(prefix + reason, safe);
   }
 
   /**
@@ -152,7 +158,7 @@ public final class ConnectionErrorMapper {
           case GeneralSecurityException _ ->
               "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
           // An alert shows that the server speaks TLS.
-          case SSLException _ when message.contains("Received fatal alert") -> clientHint(settings);
+          case SSLException _ when isAlert(rootCause) -> clientHint(settings);
           default -> "Check that the port uses TLS. " + CLIENT_CERTIFICATE;
         };
     String text =
@@ -160,9 +166,13 @@ public final class ConnectionErrorMapper {
             .filter(part -> !part.isEmpty())
             .collect(Collectors.joining(". "));
     return rootCause instanceof IOException && !(rootCause instanceof SSLException)
-        ? VaultException.broken(
-            prefix + "the TLS connection was interrupted: " + text, true, failure)
+        ? VaultException.broken(prefix + "the TLS connection was interrupted: " + text, failure)
         : new VaultException(prefix + "TLS failed: " + text, failure);
+  }
+
+  /** Returns whether the server has ended the connection with a TLS alert. */
+  static boolean isAlert(Throwable failure) {
+    return String.valueOf(failure.getMessage()).contains("Received fatal alert");
   }
 
   private static String clientHint(VaultSettings settings) {

@@ -21,7 +21,6 @@ import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SchemePortResolver;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
-import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -131,9 +130,9 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Creates the HTTP request, which the caller can send and abort. */
-  HttpUriRequestBase prepare(URI address, VaultRequest request) {
+  Exchange prepare(URI address, VaultRequest request) {
     URI target = URI.create(address + request.path());
-    HttpUriRequestBase http = new HttpUriRequestBase(request.operation().method(), target);
+    Exchange http = new Exchange(request.operation().method(), target);
     http.setConfig(config(request));
     settings.headers().byName().forEach((name, value) -> http.addHeader(name, value.value()));
     http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
@@ -149,8 +148,7 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Sends the request and waits for the response headers. */
-  OpenResponse send(
-      URI address, VaultRequest request, HttpUriRequestBase http, Optional<ActiveNodePin> pin)
+  OpenResponse send(URI address, VaultRequest request, Exchange http, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     if (!request.operation().transfersData()) {
       return sendNow(address, request, http, pin);
@@ -164,11 +162,12 @@ public final class HttpTransport implements Closeable {
   }
 
   private OpenResponse sendNow(
-      URI address, VaultRequest request, HttpUriRequestBase http, Optional<ActiveNodePin> pin)
+      URI address, VaultRequest request, Exchange http, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
       Instant start = Instant.now();
       HttpClientContext context = HttpClientContext.create();
+      context.setAttribute(RequestExecutor.EXCHANGE, http);
       pin.ifPresent(node ->
           context.setAttribute(
               RequestExecutor.PINNED, new RequestExecutor.Pinned(node, request.path())));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpException;
@@ -28,6 +29,9 @@ import vaultsnapshot.core.text.Json;
 final class RequestExecutor extends HttpRequestExecutor {
   /** The name of the {@code HttpContext} attribute that holds a request's {@link Pinned} marker. */
   static final String PINNED = "vaultsnapshot.pinned";
+
+  /** The name of the {@code HttpContext} attribute that holds the request's {@link Exchange}. */
+  static final String EXCHANGE = "vaultsnapshot.exchange";
 
   private static final int MAX_PROOF_BYTES = 64 << 10;
 
@@ -73,7 +77,10 @@ final class RequestExecutor extends HttpRequestExecutor {
         throw new UnprovenConnectionException();
       }
     }
-    ClassicHttpResponse response = super.execute(request, connection, informationCallback, context);
+    ClassicHttpResponse response =
+        opensTunnel
+            ? super.execute(request, connection, informationCallback, context)
+            : send(request, connection, informationCallback, context);
     if (opensTunnel && isRefusal(request, response)) {
       // Throw, because the HTTP client would otherwise return the proxy's refusal as if it were
       // Vault's response.
@@ -88,6 +95,25 @@ final class RequestExecutor extends HttpRequestExecutor {
     // longer, because Vault reads its whole database before it sends them.
     connection.setSocketTimeout(HttpTransport.timeout(settings.timeouts().stall()));
     return response;
+  }
+
+  /** Sends the caller's own request. Any failure before this point proves that it wasn't sent. */
+  private ClassicHttpResponse send(
+      ClassicHttpRequest request,
+      HttpClientConnection connection,
+      @Nullable HttpResponseInformationCallback informationCallback,
+      HttpContext context)
+      throws IOException, HttpException {
+    Exchange exchange = (Exchange) context.getAttribute(EXCHANGE);
+    exchange.setMayHaveArrived(true);
+    try {
+      return super.execute(request, connection, informationCallback, context);
+    } catch (SSLHandshakeException failure) {
+      // In TLS 1.3, the client sends its request before the server has checked the client's
+      // certificate. A server that then aborts the handshake has read none of the request.
+      exchange.setMayHaveArrived(!ConnectionErrorMapper.isAlert(failure));
+      throw failure;
+    }
   }
 
   /**

@@ -11,13 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import javax.net.ssl.SSLHandshakeException;
-import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
 
 /**
  * Sends requests and follows redirects, but only to trusted hosts.
@@ -108,9 +107,9 @@ public record RequestSender(
   public void sendChange(URI address, VaultRequest request)
       throws IOException, InterruptedException {
     try {
-      send(address, request).requireAccepted();
+      send(address, request).requireSuccess();
     } catch (VaultException failure) {
-      throw failure.unanswered()
+      throw failure.outcome() == Outcome.UNKNOWN
           ? new UnclearChangeException(
               failure,
               "The change may have been made despite the error. Check the node's log and 'vault-snapshot raft peers' before you repeat it")
@@ -194,7 +193,7 @@ public record RequestSender(
       try {
         result = exchange(address, request, transport.prepare(address, request), reader);
       } catch (VaultException failure) {
-        throw wasNeverSent(failure) && !address.equals(first)
+        throw failure.outcome() == Outcome.NOT_SENT && !address.equals(first)
             ? deadEnd(failure.getMessage(), first)
             : failure;
       }
@@ -202,22 +201,13 @@ public record RequestSender(
         return result.value().get();
       }
       if (pin.isPresent() && result.response().status() == 307) {
-        throw ActiveNodePin.lostAt(address);
+        throw ActiveNodePin.lostAt(address).withOutcome(Outcome.REFUSED);
       }
       address = redirectTarget(result.response(), visited);
       if (skipped.test(address)) {
         throw deadEnd(request.operation().at(address) + "no connection", first);
       }
     }
-  }
-
-  /**
-   * Returns whether the request failed before it was sent. That includes a failed TLS handshake,
-   * for example if the certificate lacks a pod's IP address.
-   */
-  private static boolean wasNeverSent(VaultException failure) {
-    return failure.getCause() instanceof SSLHandshakeException
-        || (failure.canRetry() && !failure.unanswered() && failure.getCause() != null);
   }
 
   private static VaultException deadEnd(String problem, URI first) {
@@ -243,7 +233,7 @@ public record RequestSender(
 
   private <T> T uploadOnce(URI address, VaultRequest request, HttpEntity body, Reader<T> reader)
       throws VaultException, InterruptedException {
-    HttpUriRequestBase http = transport.prepare(address, request);
+    Exchange http = transport.prepare(address, request);
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
     if (rateLimitWait.hasWaited()) {
@@ -252,7 +242,12 @@ public record RequestSender(
       // hit, because behind a load balancer, a new connection may lead to another node.
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
-    return exchange(address, request, http, reader)
+    Result<T> result = exchange(address, request, http, reader);
+    if (result.value().isEmpty()) {
+      // Only Vault's own redirect proves that no node has processed the upload.
+      requireLeaderIn(result.response());
+    }
+    return result
         .value()
         .orElseThrow(() ->
             new VaultException.Redirected(
@@ -260,17 +255,18 @@ public record RequestSender(
                     .formatted(request.operation().at(address), VaultErrorHints.BALANCER)));
   }
 
-  private <T> Result<T> exchange(
-      URI address, VaultRequest request, HttpUriRequestBase http, Reader<T> reader)
+  private <T> Result<T> exchange(URI address, VaultRequest request, Exchange http, Reader<T> reader)
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
           () -> read(transport.send(address, request, http, pin), reader), deadline, http::abort);
-    } catch (VaultException explained) {
-      throw explained;
     } catch (IOException failure) {
-      throw ConnectionErrorMapper.explain(
-          settings(), address, request, failure, transport.hasResponded(address));
+      VaultException explained =
+          failure instanceof VaultException known
+              ? known
+              : ConnectionErrorMapper.explain(
+                  settings(), address, request, failure, transport.hasResponded(address));
+      throw http.mayHaveArrived() ? explained : explained.withOutcome(Outcome.NOT_SENT);
     }
   }
 
@@ -288,16 +284,8 @@ public record RequestSender(
   }
 
   private URI redirectTarget(OpenResponse response, List<URI> visited) throws VaultException {
-    VaultRequest request = response.request();
-    String prefix = request.operation().at(response.address());
-    String location = response.header("Location").orElse("");
-    String leader = location.substring(0, Math.max(0, location.length() - request.path().length()));
-    // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
-    // query, because a login page's URL can end with that path too, as a parameter.
-    if (response.status() < 307 || !location.endsWith(request.path()) || leader.contains("?")) {
-      throw response.notFromVault(
-          "a redirect with status %s, probably to a login page".formatted(response.status()));
-    }
+    String prefix = response.request().operation().at(response.address());
+    String leader = requireLeaderIn(response);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
     List<URI> targets = checkLeader(prefix, response.address(), leader);
@@ -310,16 +298,32 @@ public record RequestSender(
     if (target.equals(response.address())) {
       if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
         throw VaultException.temporary(
-            "%sonly standbys respond, and they redirect back to this address. %s"
-                .formatted(prefix, VaultErrorHints.BALANCER));
+                "%sonly standbys respond, and they redirect back to this address. %s"
+                    .formatted(prefix, VaultErrorHints.BALANCER))
+            .withOutcome(Outcome.REFUSED);
       }
     } else if (addresses.contains(target)
         || (targets.size() == 1 && addresses.size() >= MAX_ADDRESSES)) {
       throw VaultException.temporary(
-          "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
-              .formatted(prefix, addresses));
+              "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
+                  .formatted(prefix, addresses))
+          .withOutcome(Outcome.REFUSED);
     }
     return target;
+  }
+
+  /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
+  private static String requireLeaderIn(OpenResponse redirect) throws VaultException {
+    String path = redirect.request().path();
+    String location = redirect.header("Location").orElse("");
+    String leader = location.substring(0, Math.max(0, location.length() - path.length()));
+    // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
+    // query, because a login page's URL can end with that path too, as a parameter.
+    if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
+      throw redirect.notFromVault(
+          "a redirect with status %s, probably to a login page".formatted(redirect.status()));
+    }
+    return leader;
   }
 
   /**

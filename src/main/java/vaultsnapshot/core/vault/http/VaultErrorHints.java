@@ -54,7 +54,7 @@ public final class VaultErrorHints {
       "The cluster's storage is not Raft, and only Raft storage has snapshots";
 
   private static final String READ_TIMEOUT =
-      "Vault stopped reading the upload. Increase http_read_timeout in the listener's configuration, for example to 30m, and restart the node";
+      "Vault stopped reading the upload. Increase http_read_timeout in the listener's configuration, and http_write_timeout if it is set, for example to 30m, and restart the node";
 
   private static final String HAS_CLUSTER =
       "The node already belongs to a Raft cluster and needs no bootstrap";

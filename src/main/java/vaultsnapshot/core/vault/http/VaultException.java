@@ -10,9 +10,19 @@ import vaultsnapshot.core.errors.ExplainedException;
  * fix it.
  */
 public sealed class VaultException extends ExplainedException {
-  private final boolean unanswered;
   private final Duration retryAfter;
+  private Outcome outcome = Outcome.UNKNOWN;
   private @Nullable String observation;
+
+  /** What is known about the effect of a failed request. */
+  public enum Outcome {
+    /** No node has received enough of the request to process it. */
+    NOT_SENT,
+    /** Vault itself has responded with an error or a redirect. */
+    REFUSED,
+    /** A node may have processed the request. Only a later read can tell. */
+    UNKNOWN
+  }
 
   /** Creates a failure that another attempt can't fix. */
   public VaultException(String message) {
@@ -21,17 +31,12 @@ public sealed class VaultException extends ExplainedException {
 
   /** Creates a failure that another attempt can't fix. */
   public VaultException(String message, @Nullable Throwable cause) {
-    this(message, false, false, Duration.ZERO, cause);
+    this(message, false, Duration.ZERO, cause);
   }
 
   private VaultException(
-      String message,
-      boolean canRetry,
-      boolean unanswered,
-      Duration retryAfter,
-      @Nullable Throwable cause) {
+      String message, boolean canRetry, Duration retryAfter, @Nullable Throwable cause) {
     super(message, canRetry, cause);
-    this.unanswered = unanswered;
     this.retryAfter = retryAfter;
   }
 
@@ -41,21 +46,23 @@ public sealed class VaultException extends ExplainedException {
   }
 
   static VaultException temporary(String message, Duration retryAfter) {
-    return new VaultException(message, true, false, retryAfter, null);
+    return new VaultException(message, true, retryAfter, null);
   }
 
-  /**
-   * Returns a transient failure caused by a connection that failed or broke.
-   *
-   * @param sent whether the request may have reached the node
-   */
-  public static VaultException broken(String message, boolean sent, Throwable cause) {
-    return new VaultException(message, true, sent, Duration.ZERO, cause);
+  /** Returns a transient failure caused by a connection that failed or broke. */
+  public static VaultException broken(String message, Throwable cause) {
+    return new VaultException(message, true, Duration.ZERO, cause);
   }
 
-  /** Returns whether the node may have processed the request although it didn't respond. */
-  public boolean unanswered() {
-    return unanswered;
+  /** Returns the request's outcome, which is unknown unless there is proof. */
+  public Outcome outcome() {
+    return outcome;
+  }
+
+  /** Records a proven outcome, and returns this exception. */
+  public VaultException withOutcome(Outcome proven) {
+    outcome = proven;
+    return this;
   }
 
   /** Returns the delay that the node requested (Retry-After), or zero. */
@@ -80,14 +87,15 @@ public sealed class VaultException extends ExplainedException {
   /** No node reaches a leader, or a load balancer has no node. An election may still fix that. */
   public static final class NoLeader extends VaultException {
     public NoLeader(String message) {
-      super(message, true, false, Duration.ZERO, null);
+      super(message, true, Duration.ZERO, null);
     }
   }
 
   /** A load balancer has no node to which it could send the request. */
   public static final class NoTarget extends VaultException {
     public NoTarget(VaultException failure) {
-      super(failure.getMessage(), true, failure.unanswered, failure.retryAfter, failure.getCause());
+      super(failure.getMessage(), true, failure.retryAfter, failure.getCause());
+      withOutcome(failure.outcome);
       failure.observation().ifPresent(this::withObservation);
     }
   }
@@ -95,21 +103,22 @@ public sealed class VaultException extends ExplainedException {
   /** A standby has redirected the request, and no node has processed it. */
   public static final class Redirected extends VaultException {
     Redirected(String message) {
-      super(message, true, false, Duration.ZERO, null);
+      super(message, true, Duration.ZERO, null);
+      withOutcome(Outcome.REFUSED);
     }
   }
 
   /** The node is sealed, uninitialized or removed. Other nodes behind its address may be fine. */
   public static final class CannotServe extends VaultException {
     public CannotServe(String message, boolean canRetry) {
-      super(message, canRetry, false, Duration.ZERO, null);
+      super(message, canRetry, Duration.ZERO, null);
     }
   }
 
   /** A rate limit has rejected the request, so no node has processed it. */
   public static final class RateLimited extends VaultException {
     RateLimited(String message, Duration retryAfter) {
-      super(message, true, false, retryAfter, null);
+      super(message, true, retryAfter, null);
     }
   }
 
@@ -120,6 +129,7 @@ public sealed class VaultException extends ExplainedException {
   public static final class CutOff extends VaultException {
     public CutOff(String message, VaultException cause) {
       super(message, cause);
+      withOutcome(Outcome.NOT_SENT);
     }
   }
 
@@ -127,6 +137,7 @@ public sealed class VaultException extends ExplainedException {
   public static final class AwaitsApproval extends VaultException {
     AwaitsApproval(String message) {
       super(message);
+      withOutcome(Outcome.REFUSED);
     }
   }
 

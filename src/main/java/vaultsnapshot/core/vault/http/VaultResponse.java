@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
 
 /**
  * A response whose body has been read completely. The body can contain a token, so {@link
@@ -32,8 +33,8 @@ public record VaultResponse(
    */
   VaultResponse requireFromVault(boolean leadsToVault) throws VaultException {
     boolean isPage = status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
-    boolean isRefusal = REFUSALS.contains(status) && !hasErrors() && !isNotFound();
-    if ((isPage || isRefusal) && request.operation() != VaultOperation.WEB_PAGE) {
+    boolean isRejection = REFUSALS.contains(status) && !hasErrors() && !isNotFound();
+    if ((isPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
       throw request
           .operation()
           .notFromVault(address, isPage ? "a web page" : "status " + status, leadsToVault);
@@ -75,17 +76,6 @@ public record VaultResponse(
         && json().flatMap(json -> Json.object(json, "wrap_info")).isPresent();
   }
 
-  /**
-   * Throws unless the response is a success. A 5xx from a load balancer, rather than from Vault, is
-   * reported as an unanswered request, because the node may still be processing it.
-   */
-  public void requireAccepted() throws VaultException {
-    if (status >= 500 && !hasErrors()) {
-      throw VaultException.broken(failure().getMessage(), true, failure());
-    }
-    requireSuccess();
-  }
-
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
@@ -98,7 +88,18 @@ public record VaultResponse(
   public VaultException failure(String hint) {
     String answer =
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
-    return exception(hint.isEmpty() ? answer : answer + ". " + hint).withObservation(answer);
+    return exception(hint.isEmpty() ? answer : answer + ". " + hint)
+        .withObservation(answer)
+        .withOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
+  }
+
+  /**
+   * Returns whether Vault itself says that it hasn't done what was asked. A gateway's error doesn't
+   * show that. Nor does "internal error", which Vault also returns if it has processed a request,
+   * but can't write the response to the audit log.
+   */
+  private boolean isRefusal() {
+    return (hasErrors() || isNotFound()) && !(status == 500 && body.contains("internal error"));
   }
 
   private VaultException exception(String message) {

@@ -34,12 +34,11 @@ final class StsFailure {
    */
   static VaultException explainTimeout(VaultException failure) {
     Throwable cause = failure.getCause();
-    return failure.unanswered()
+    return failure.outcome() == VaultException.Outcome.UNKNOWN
             && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
         ? VaultException.broken(
             "%s. %s. If Vault can reach STS, check whether one of its audit devices is blocked"
                 .formatted(failure.observation().orElse(failure.getMessage()), NO_ROUTE),
-            true,
             failure)
         : failure;
   }

@@ -27,6 +27,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -267,7 +268,7 @@ public final class Restore {
       toReceiver.raft().restore(tracked, sizeBytes, force);
       effect = Effect.ACCEPTED;
     } catch (IOException failure) {
-      if (failure instanceof VaultException) {
+      if (failure instanceof VaultException vault && vault.outcome() != Outcome.UNKNOWN) {
         effect = Effect.UNCHANGED;
       }
       boolean isCutOff = failure instanceof VaultException.CutOff;
@@ -381,7 +382,8 @@ public final class Restore {
     try {
       return isMarked(active);
     } catch (VaultException failure) {
-      if (failure.unanswered()) {
+      if (failure.getCause() != null) {
+        // The connection failed, as it does while a node applies the snapshot.
         throw failure;
       }
       Instant now = polling.clock().instant();
@@ -424,9 +426,11 @@ public final class Restore {
   /**
    * If the nodes have sealed themselves, unseals them with the cluster's own keys, and checks that
    * they have the restored data.
+   *
+   * @param keys the cluster's unseal keys; empty if the user didn't enter them
    */
   public void unseal(List<byte[]> keys) throws IOException, InterruptedException {
-    if (!sealedItself || !target.seal().isShamir()) {
+    if (!sealedItself || !target.seal().isShamir() || keys.isEmpty()) {
       requireActiveNode();
       return;
     }
@@ -494,10 +498,17 @@ public final class Restore {
         && polling.until(ELECTION_TIMEOUT, () -> activeNodeHasNewData(true))) {
       return;
     }
+    String advice = logAdvice("a failed audit device, lost leadership, or " + FULL_DISK);
+    // With Shamir, a node can't reload a keyring that its own keys don't decrypt, and seals itself.
     throw new ExplainedException(
-        "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
-            .formatted(
-                target.address(),
-                logAdvice("a failed audit device, lost leadership, or " + FULL_DISK)));
+        target.seal().isShamir()
+            ? "%s is sealed after accepting the snapshot, and no other node is active. That is expected if the encryption key was rotated after an earlier restore. Unseal each node with the cluster's unseal keys, and check whether the cluster has the snapshot's data:\n  %s operator unseal -address=%s\nIf a node doesn't stay unsealed, the restore may have failed. %s"
+                .formatted(
+                    target.address(),
+                    target.program(),
+                    Printable.shellWord(target.addressForCommands().toString()),
+                    advice)
+            : "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
+                .formatted(target.address(), advice));
   }
 }

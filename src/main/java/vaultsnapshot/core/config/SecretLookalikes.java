@@ -1,0 +1,95 @@
+package vaultsnapshot.core.config;
+
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes text that may be a secret. People put secrets into the wrong argument or variable, and
+ * an error must not repeat them.
+ */
+public final class SecretLookalikes {
+  /**
+   * Matches signs of a secret that has no fixed form: several lines, PEM, JSON, a URL's password or
+   * query, or a UUID such as an AppRole secret ID.
+   */
+  private static final Pattern CONTENT =
+      Pattern.compile("\\R|-----|\\{\\s*\"|:[^/]*@|\\?.*=|^\\p{XDigit}{8}-[\\p{XDigit}-]{27}$");
+
+  private static final Pattern TOKEN =
+      Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
+
+  /**
+   * Matches a key in hexadecimal. Unseal, recovery and seal keys have 32 or 33 bytes, and are
+   * written in hexadecimal or Base64.
+   */
+  private static final Pattern HEX_KEY = Pattern.compile("\\p{XDigit}{64,}+");
+
+  private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
+
+  /**
+   * The fewest capital letters that text needs to count as a Base64 key. A long path can consist
+   * entirely of Base64 characters, but has fewer capitals than a key.
+   */
+  private static final int MIN_CAPITALS = 6;
+
+  /**
+   * Matches an irregularity, which is a sign of random text: a switch between lowercase, uppercase
+   * and digits that doesn't start a capitalized word.
+   */
+  private static final Pattern IRREGULARITY =
+      Pattern.compile(
+          "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
+
+  /**
+   * The most irregularities (switches between lowercase, uppercase and digits) that 43 characters
+   * may have and still count as part of a path. Each slash allows one more. A random Base64 key of
+   * that length has about 19.
+   */
+  private static final int MAX_IRREGULARITIES = 4;
+
+  private static final int KEY_LENGTH = 43;
+
+  private SecretLookalikes() {}
+
+  /** Returns a setting's value in quotes, or a placeholder if it may be a secret. */
+  public static String quote(String value) {
+    return mayBeSecret(value) ? "(hidden: looks like a secret)" : "'" + value + "'";
+  }
+
+  public static boolean mayBeSecret(String value) {
+    return CONTENT.matcher(value).find() || !findIn(value).isEmpty();
+  }
+
+  /** Returns the parts of a text that look like a Vault token or a key. */
+  public static List<String> findIn(String value) {
+    Stream<String> base64 =
+        find(BASE64_KEY, value)
+            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS)
+            .filter(text -> !isPath(text));
+    return Stream.concat(Stream.concat(find(TOKEN, value), find(HEX_KEY, value)), base64).toList();
+  }
+
+  /**
+   * Returns whether text made of Base64 characters is a path, not a key. Every substring as long as
+   * a key must read like words, because a key can be pasted into a path.
+   */
+  private static boolean isPath(String text) {
+    return text.contains("/")
+        && text.matches("[^+=]*")
+        && IntStream.rangeClosed(0, text.length() - KEY_LENGTH)
+            .mapToObj(start -> text.substring(start, start + KEY_LENGTH))
+            .allMatch(SecretLookalikes::readsAsWords);
+  }
+
+  private static boolean readsAsWords(String text) {
+    long slashes = text.chars().filter(character -> character == '/').count();
+    return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
+  }
+
+  private static Stream<String> find(Pattern secret, String value) {
+    return secret.matcher(value).results().map(MatchResult::group);
+  }
+}

@@ -1,0 +1,61 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * The backup and the cluster have different encryption keys with the same term, so OpenBao with
+ * Shamir seals itself when the backup is restored.
+ */
+final class RollbackAfterRotationIT {
+  private static final String NEWER = "sys/policies/acl/newer";
+
+  @AutoClose
+  private final OperatedCluster vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
+
+  private final LocalNode node = vault.cluster().leader();
+  private String backup = "";
+
+  @BeforeEach
+  void rotateAgainAfterARestore() {
+    String old = vault.snapshot();
+    vault.admin().post("sys/rotate");
+    vault.write(NEWER, "{'policy':'# newer'}");
+    backup = vault.snapshot();
+    vault.restore(old);
+    vault.admin().post("sys/rotate");
+  }
+
+  @Test
+  void withoutKeysTheErrorSaysToUnseal() {
+    assertThat(OperatedCluster.output(rollBack("--no-backup"), 3))
+        .contains("Unseal each node", "bao operator unseal -address=" + node.address());
+
+    node.unseal(vault.cluster().keys());
+
+    Waiting.until("the backup's data", Duration.ofMinutes(1), () -> vault.has(NEWER));
+  }
+
+  private Result rollBack(String option) {
+    return vault.run(
+        new TestCommandLine(vault.variables()),
+        List.of(),
+        "restore",
+        backup,
+        option,
+        "--confirm",
+        Operator.HOST);
+  }
+}
