@@ -35,6 +35,8 @@ final class StaticSealIT {
 
   private static Result diffAfterOneRotation;
   private static Result diffAfterTwoRotations;
+  private static Result pauseAfterOneRotation;
+  private static Result undoAfterTwoRotations;
 
   private final CommandRunner withoutCluster = new CommandRunner(Map.of());
 
@@ -43,10 +45,25 @@ final class StaticSealIT {
     try (LocalCluster cluster = LocalCluster.startWithoutRecoveryKeys("first")) {
       new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
       rotate(cluster, "second");
+      cluster.leader();
+      new BaoSetup(cluster.admin()).enableAuth("userpass", "lost");
       rotated = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
       diffAfterOneRotation = diff(cluster, rotated, "first", "second");
+      cluster.admin().delete("sys/auth/lost");
+      pauseAfterOneRotation =
+          new CommandRunner(variables(cluster))
+              .answer(
+                  keys("first", "second"),
+                  "recover",
+                  "auth/lost/",
+                  "--snapshot",
+                  rotated,
+                  "--dry-run");
       rotate(cluster, "third");
       diffAfterTwoRotations = diff(cluster, rotated, "first", "third", "second");
+      undoAfterTwoRotations =
+          new CommandRunner(variables(cluster))
+              .answer(keys("first", "third", "second"), "undo", rotated, "--dry-run");
     }
 
     withRecoveryKeys = LocalCluster.start(Product.OPENBAO, 1, "first");
@@ -94,6 +111,21 @@ final class StaticSealIT {
   void diffAsksForEachKeyOnce() {
     succeed(diffAfterOneRotation);
     succeed(diffAfterTwoRotations);
+  }
+
+  @Test
+  void secondKeyIsTrustedWhileTheClusterHasIt() {
+    assertThat(diffAfterOneRotation.err()).doesNotContain("two different keys");
+    assertThat(succeed(pauseAfterOneRotation).out())
+        .contains("Downtime")
+        .doesNotContain("tampering");
+  }
+
+  @Test
+  void secondKeyProvesNothingOnceTheClusterHasDroppedIt() {
+    assertThat(diffAfterTwoRotations.err()).contains("two different keys");
+    assertThat(undoAfterTwoRotations.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(undoAfterTwoRotations.err()).contains("can't be checked for tampering");
   }
 
   @Test

@@ -86,6 +86,17 @@ final class TransitSealIT {
   }
 
   @Test
+  void scriptWithTwoKeysMustChooseCopyOrMove() {
+    try (LocalCluster empty = sealedBy(Product.VAULT, TRANSIT, "new")) {
+      Result refused =
+          cli(empty, TRANSIT, "old,new").run("restore", snapshot, "--confirm=127.0.0.1");
+
+      assertThat(refused.exitCode()).as(refused.out()).isEqualTo(ExitCode.USAGE);
+      assertThat(refused.err()).contains("--copy or --move is missing");
+    }
+  }
+
+  @Test
   void ownSnapshotIsRewrittenAfterTheSealMovedToAnotherKey() {
     JsonObject first = seal(TRANSIT, "old");
     JsonArray seals = new JsonArray();

@@ -78,10 +78,7 @@ public final class ApprovalPrompt {
   private PlanReport reportOf(PreparedRun prepared) throws IOException, InterruptedException {
     PlannedRun<?> planned = prepared.planned();
     Optional<PlanReport.Downtime> downtime =
-        planned
-            .pause()
-            .map(inputs.pauseOptions()::applyTo)
-            .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
+        planned.pause().map(inputs.pauseOptions()::applyTo).map(PauseTexts::downtime);
     return prepared
         .report(downtime)
         .excluding(excluded)

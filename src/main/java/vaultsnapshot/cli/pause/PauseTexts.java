@@ -25,13 +25,8 @@ public final class PauseTexts {
 
   private PauseTexts() {}
 
-  /**
-   * Returns the estimated downtime and the warnings that a plan shows for its pause.
-   *
-   * @param isAuthentic whether the snapshot to recover from was checked for tampering, by verifying
-   *     its sealed checksums
-   */
-  public static PlanReport.Downtime downtime(PausePlan plan, boolean isAuthentic) {
+  /** Returns the estimated downtime and the warnings that a plan shows for its pause. */
+  public static PlanReport.Downtime downtime(PausePlan plan) {
     List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
@@ -43,7 +38,7 @@ public final class PauseTexts {
       lines.add(
           "Warning: The recovery could overwrite a client write that is still in progress when the downtime starts. The CLI normally waits for such writes, but can't list them. To fix this, give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later).");
     }
-    if (!isAuthentic) {
+    if (!plan.merge().provenance().isAuthentic()) {
       lines.add(
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }

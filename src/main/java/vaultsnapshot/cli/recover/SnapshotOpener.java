@@ -12,6 +12,7 @@ import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -56,7 +57,7 @@ final class SnapshotOpener implements AutoCloseable {
       OpenSnapshot opened = execution.access().unsealer().unsealWith(sealed, cluster);
       // A part of the keys may be enough for this run, so get the rest only if that needs no
       // prompt.
-      if (opened.hasNewestKey() || !cluster.opens(sealed.seal())) {
+      if (opened.hasNewestKey() || !cluster.sealKeys().opens(sealed.seal())) {
         hasUsedCurrentKeys = true;
         return opened;
       }
@@ -81,7 +82,8 @@ final class SnapshotOpener implements AutoCloseable {
               + noKeys.getMessage(),
           noKeys);
     }
-    if (!cluster.descendsFrom(opened)) {
+    Provenance provenance = Provenance.of(opened, cluster);
+    if (!provenance.allowsPause() || !provenance.isAuthentic()) {
       opened.close();
       throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
     }

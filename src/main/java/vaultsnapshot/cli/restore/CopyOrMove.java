@@ -34,9 +34,10 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
   void requireTerminal() throws IOException {
     if (!context.terminal()) {
       throw HostConfirmation.refused(
-          "--copy or --move is missing. The snapshot comes from %s. %s"
+          "--copy or --move is missing. The snapshot comes from %s. %s%s"
               .formatted(
                   origin(),
+                  forgeryWarning(" "),
                   mayBeSameCluster(comparison)
                       ? SAME_OR_CLONE
                       : "If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
@@ -85,12 +86,12 @@ Type same or clone: \
   private OldCluster askWhetherSourceRuns() throws IOException, InterruptedException {
     String question =
 """
-The snapshot comes from %s. What happens next depends on whether that cluster is still running:
+The snapshot comes from %s. %sWhat happens next depends on whether that cluster is still running:
   yes  This cluster becomes a copy. It gets no leases, tokens, static roles or audit devices from the snapshot.
   no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
 Is that cluster still running? (y/n): \
 """
-            .formatted(origin());
+            .formatted(origin(), forgeryWarning("\n"));
     return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
       case "y", "yes" -> OldCluster.RUNS;
       case "n", "no" -> OldCluster.IS_GONE;
@@ -98,7 +99,14 @@ Is that cluster still running? (y/n): \
     };
   }
 
+  private String forgeryWarning(String separator) {
+    return comparison.hasUnprovenId() ? RestoreTexts.MAY_BE_FORGED + separator : "";
+  }
+
   private String origin() {
+    if (comparison.hasUnprovenId()) {
+      return "a cluster that has none of this cluster's keys, although it claims this cluster's ID";
+    }
     // If the target has the same addresses, as after a rebuild, they wouldn't tell the user which
     // cluster is meant.
     return Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())

@@ -68,11 +68,11 @@ final class OptionalDecryption implements AutoCloseable {
   Decrypted open(VaultSession cluster, SelectedSnapshot selected, ClusterComparison comparison)
       throws IOException, InterruptedException {
     Optional<OpenSnapshot> snapshot = openSnapshot(selected, comparison.origin().seal());
-    Optional<OpenSnapshot> current =
+    Optional<Decrypted> both =
         snapshot.isPresent() && comparison.source() != ClusterComparison.Source.OTHER_CLUSTER
-            ? checks.attempt(() -> openCurrent(cluster))
+            ? checks.attempt(() -> Decrypted.both(snapshot.get(), openCurrent(cluster)))
             : Optional.empty();
-    return new Decrypted(snapshot, current, checks.reason());
+    return both.orElseGet(() -> Decrypted.withoutCluster(snapshot, checks.reason()));
   }
 
   private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)

@@ -3,7 +3,9 @@ package vaultsnapshot.cli.restore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.selection.SealKeyChange;
@@ -36,6 +38,7 @@ import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.send.RestoreToken;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
@@ -153,12 +156,13 @@ final class RestorePreparation implements AutoCloseable {
   }
 
   /**
-   * Corrects the comparison with the decrypted snapshot's cluster ID. Returns whether the snapshot
-   * only seemed to be the target's own.
+   * Corrects the comparison with the decrypted snapshot's cluster ID and keys. Returns whether the
+   * snapshot only seemed to be the target's own.
    */
-  private boolean identifySource(OpenSnapshot source, OldCluster known) throws IOException {
+  private boolean identifySource(
+      OpenSnapshot source, Optional<Provenance> provenance, OldCluster known) throws IOException {
     boolean seemedOwn = comparison.source() == ClusterComparison.Source.TARGET;
-    comparison = comparison.withIdOf(source);
+    comparison = comparison.with(source, provenance);
     boolean wasMistaken = seemedOwn && comparison.source() != ClusterComparison.Source.TARGET;
     if (wasMistaken && comparison.isUndecided(known)) {
       copyOrMove().requireTerminal();
@@ -181,7 +185,8 @@ final class RestorePreparation implements AutoCloseable {
     resources.add(decryption::close);
     Decrypted data = decryption.open(cluster, snapshot, comparison);
     boolean wasMistaken =
-        data.snapshot().isPresent() && identifySource(data.snapshot().get(), known);
+        data.snapshot().isPresent()
+            && identifySource(data.snapshot().get(), data.provenance(), known);
     OldCluster oldCluster = copyOrMove().askIfUnknown(known);
     RestoreMethod method =
         wasMistaken ? chooseMethod(oldCluster) : RestoreMethod.PLAIN.with(oldCluster);
@@ -194,13 +199,27 @@ final class RestorePreparation implements AutoCloseable {
     RestoreDamage damage = RestoreDamage.find(data, arguments.skipDamagedLeases());
     damage.requireSafe(_ -> true);
     Decrypted readable = damage.readable(data);
-    RestorePlan plan = plan(oldCluster, damage.applyTo(unchanged, readable), readable);
+    RestorePlan plan =
+        plan(
+            oldCluster,
+            damage.applyTo(unchanged, readable).withUnsealKeys(copyUnsealKeys(data)),
+            readable);
     if (plan.replacement().report().leftOut().isEmpty() && damage.dropped().leases().isEmpty()) {
       // The snapshot is sent unchanged, so free the temporary files: the backup or the server may
       // need the disk space.
       decryption.close();
     }
     return new PreparedRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
+  }
+
+  /** Copies the entered keys, because the decrypted snapshot may be closed before the restore. */
+  private List<byte[]> copyUnsealKeys(Decrypted data) {
+    List<byte[]> keys =
+        data.snapshot().map(OpenSnapshot::unsealKeys).orElse(List.of()).stream()
+            .map(byte[]::clone)
+            .toList();
+    resources.add(() -> keys.forEach(key -> Arrays.fill(key, (byte) 0)));
+    return keys;
   }
 
   private OptionalDecryption.Asking asking() {
@@ -259,12 +278,17 @@ final class RestorePreparation implements AutoCloseable {
     resources.add(source::close);
     StagedFile current = StagedFile.createIn(context.temporaryFolder());
     resources.add(current);
-    comparison.requireOtherCluster(source, known);
-    identifySource(source, known);
+    // The ID alone can show that a script must choose, before anyone enters the target's keys.
+    identifySource(source, Optional.empty(), known);
     OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, unsealer);
     resources.add(target::close);
-    OldCluster oldCluster = copyOrMove().askIfUnknown(known);
     Decrypted whole = Decrypted.both(source, target);
+    comparison = comparison.with(source, whole.provenance());
+    comparison.requireOtherCluster(known);
+    if (comparison.requiresCopyOrMove(known)) {
+      copyOrMove().requireTerminal();
+    }
+    OldCluster oldCluster = copyOrMove().askIfUnknown(known);
     // Ignore --skip-damaged-leases when restoring as a copy. A copy gets no leases anyway, and
     // the source cluster still revokes their credentials.
     RestoreDamage damage =

@@ -38,6 +38,8 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * failed checks in its result.
  */
 final class RestoreTexts {
+  static final String MAY_BE_FORGED =
+      "Unless an earlier restore replaced this cluster's keys, the snapshot is forged, and restoring it lets its author log in here.";
 
   private RestoreTexts() {}
 
@@ -206,7 +208,7 @@ final class RestoreTexts {
 
   private static String lostLogins(RestorePlan plan) {
     if (plan.oldCluster() == OldCluster.RUNS) {
-      return "All tokens will stop working here, except this cluster's own root tokens.";
+      return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
     if (!plan.isRewritten() && plan.comparison().source() == ClusterComparison.Source.OTHER_NODES) {
       return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
@@ -325,6 +327,10 @@ final class RestoreTexts {
    */
   private static String otherCluster(
       SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {
+    if (comparison.hasUnprovenId()) {
+      return "The snapshot claims this cluster's ID, but has none of this cluster's keys.\n"
+          + MAY_BE_FORGED;
+    }
     if (comparison.source() == ClusterComparison.Source.TARGET
         || comparison.target().contents().isEmpty()) {
       return "";

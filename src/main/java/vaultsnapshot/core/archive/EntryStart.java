@@ -9,6 +9,9 @@ import java.util.Arrays;
  * damaged. One instance is reused for all entries of an archive, because there can be millions.
  */
 final class EntryStart {
+  private static final byte KEY_TAG = 1 << 3 | 2;
+  private static final byte VALUE_TAG = 2 << 3 | 2;
+
   private final byte[] bytes;
   private int limit;
   private int position;
@@ -54,6 +57,21 @@ final class EntryStart {
     return Arrays.copyOfRange(bytes, position, end);
   }
 
+  /**
+   * Returns whether the entry is a key field followed by at most a value field, as servers write
+   * it.
+   *
+   * @param sizeBytes the size of the whole entry
+   */
+  boolean hasOnlyKeyAndValue(long sizeBytes) {
+    if (bytes[0] != KEY_TAG || fullEnd(0) != keyEnd) {
+      return false;
+    }
+    // Protobuf leaves out an empty value.
+    return keyEnd == sizeBytes
+        || (keyEnd < limit && bytes[keyEnd] == VALUE_TAG && fullEnd(keyEnd) == sizeBytes);
+  }
+
   boolean isShortLived() {
     return LastingData.isShortLived(bytes, keyStart, keyEnd);
   }
@@ -63,6 +81,12 @@ final class EntryStart {
    * start}, and returns the offset at which the field ends.
    */
   private int fieldEnd(int start) {
+    long end = fullEnd(start);
+    return Math.clamp(end, position, limit);
+  }
+
+  /** Works like {@link #fieldEnd}, but the result can lie beyond the bytes that were read. */
+  private long fullEnd(int start) {
     // Skip the tag byte, which contains the field's number and wire type.
     position = Math.min(start + 1, limit);
     long length = 0;
@@ -71,6 +95,6 @@ final class EntryStart {
       next = bytes[position++];
       length |= (long) (next & 0x7f) << shift;
     }
-    return position + Math.clamp(length, 0, limit - position);
+    return position + Math.clamp(length, 0, Integer.MAX_VALUE);
   }
 }

@@ -20,6 +20,8 @@ public enum Notice implements Note.Code {
   SERVER_UPGRADED,
   /** The snapshot is from another cluster. The note's values are that cluster's ID and name. */
   OTHER_CLUSTER,
+  /** The snapshot has the cluster's ID, but none of its keys. */
+  UNPROVEN_CLUSTER_ID,
   /**
    * A later snapshot has a more recent copy of a deleted mount or transit key than the plan
    * recovers. The note's path is that mount or key, and its value is the last snapshot that

@@ -83,8 +83,10 @@ public record ClusterSettings(
         .sharesKeyWith(data.snapshot().orElseThrow().keyring())) {
       warnings.add(new TargetWarning.HeldSourceKeys());
     }
-    Seal ofSource = data.snapshot().orElseThrow().seals().getFirst();
-    if (checks.attempt(() -> data.current().orElseThrow().opens(ofSource)).orElse(false)) {
+    Seal ofSource = data.snapshot().orElseThrow().sealKeys().ofRootKey();
+    if (checks
+        .attempt(() -> data.current().orElseThrow().sealKeys().opens(ofSource))
+        .orElse(false)) {
       warnings.add(new TargetWarning.SharedSealKey());
     }
     if (kept.sharesOwnToken()) {

@@ -1,7 +1,9 @@
 package vaultsnapshot.recovery.restore;
 
+import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
 
 /**
  * The decrypted snapshots that are available for planning a restore. Restoring a snapshot unchanged
@@ -9,12 +11,27 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  *
  * @param snapshot the snapshot to restore
  * @param current a fresh snapshot of the target cluster
+ * @param provenance whose the snapshot is; empty unless both are decrypted
  * @param problem the reason why a snapshot that the plan could use is missing or wasn't checked
  */
 public record Decrypted(
-    Optional<OpenSnapshot> snapshot, Optional<OpenSnapshot> current, Optional<String> problem) {
+    Optional<OpenSnapshot> snapshot,
+    Optional<OpenSnapshot> current,
+    Optional<Provenance> provenance,
+    Optional<String> problem) {
 
-  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot current) {
-    return new Decrypted(Optional.of(snapshot), Optional.of(current), Optional.empty());
+  /** Compares the keys of both snapshots. */
+  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot current) throws IOException {
+    Provenance provenance = Provenance.of(snapshot, current);
+    return new Decrypted(
+        Optional.of(provenance.isAuthentic() ? snapshot.asAuthentic() : snapshot),
+        Optional.of(current),
+        Optional.of(provenance),
+        Optional.empty());
+  }
+
+  public static Decrypted withoutCluster(
+      Optional<OpenSnapshot> snapshot, Optional<String> problem) {
+    return new Decrypted(snapshot, Optional.empty(), Optional.empty(), problem);
   }
 }

@@ -88,7 +88,7 @@ public record RestoreDamage(
         data.current().isEmpty()
             ? Optional.empty()
             : Optional.of(cluster.hideIn(ofTarget.removeFrom(data.current().get())));
-    return new Decrypted(source, target, data.problem().or(() -> whySkipped));
+    return new Decrypted(source, target, data.provenance(), data.problem().or(() -> whySkipped));
   }
 
   /**

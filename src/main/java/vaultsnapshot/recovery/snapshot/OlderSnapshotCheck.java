@@ -38,34 +38,27 @@ record OlderSnapshotCheck(
   private static final String ROOT_KEY_COPY = "core/master";
 
   /**
-   * Returns true if the cluster wrote the archive, and false if no available seal key can prove it.
+   * Returns whether an available seal key proves that the cluster wrote the archive.
    *
    * @throws IOException if the archive was changed, or lacks the seal key that is needed to verify
    *     it
    */
-  boolean isAuthentic() throws IOException {
+  Authenticity run() throws IOException {
     SealedChecksums checksums = older.checksums();
-    // Also try each key that the user entered. After a static seal's key rotation, those are the
-    // old and the new key.
-    if (checksums.areSealedWith(current.sealKey())
-        || current.unsealKeys().stream().anyMatch(checksums::areSealedWith)
+    if (current.sealKeys().localKeys().stream().anyMatch(checksums::areSealedWith)
         || isSealedWithItsOwnShamirKey()) {
-      return true;
+      return Authenticity.AUTHENTIC;
     }
     Seal ofRootKey = older.seal();
     Seal ofChecksums = older.sealOfChecksums();
     if (checksums.message().needsService() && isPresent(ofChecksums)) {
-      // A transit ciphertext doesn't identify its transit key, so a failed decryption may only mean
-      // a wrong configuration. Report that instead of tampering.
-      if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
-        throw new UnavailableKeyException(external.wrongKeyAdvice());
-      }
-      checksums.check(external);
-      return true;
+      requireClustersExternalKey();
+      return Authenticity.AUTHENTIC;
     }
-    if (ofChecksums.isStatic() && older.staticKeyIds().size() > 1 && !isPresent(ofChecksums)) {
+    if (older.namesTwoStaticKeys() && !isPresent(ofChecksums)) {
+      // This finds changes by anyone who lacks that key, but nothing shows whose key it is.
       checksums.check(external);
-      return true;
+      return Authenticity.UNCHECKED;
     }
     if (ofRootKey.isShamir() && !opened.entries().containsKey(SHAMIR_KEY)) {
       throw unverifiable("the key needed to verify it (" + SHAMIR_KEY + ") is missing from it");
@@ -77,10 +70,10 @@ record OlderSnapshotCheck(
     // written a snapshot with another seal. A cluster that migrated to Shamir stores no copy of the
     // combined unseal key, so a matching copy rules out a migration.
     boolean neverMigrated =
-        current.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, current.sealKey())).isPresent();
+        Arrays.equals(current.content(SHAMIR_KEY).orElse(null), current.sealKeys().aesKey());
     try {
       if (isSealedWithFormerKey()) {
-        return true;
+        return Authenticity.AUTHENTIC;
       }
     } catch (UnavailableKeyException deletedOrDenied) {
       // Rethrow so that the caller can try a spare key. After a restore into a new cluster, a spare
@@ -93,11 +86,28 @@ record OlderSnapshotCheck(
       throw unverifiable(
           "it uses a different seal than the cluster, and that seal's key isn't available");
     }
-    return false;
+    return Authenticity.UNCHECKED;
   }
 
+  /** Fails unless a current or former KMS or transit key of the cluster sealed the checksums. */
+  private void requireClustersExternalKey() throws IOException {
+    SealedChecksums checksums = older.checksums();
+    // A transit ciphertext doesn't identify its transit key, so a failed decryption may only mean
+    // a wrong configuration. Report that instead of tampering.
+    if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
+      throw new UnavailableKeyException(external.wrongKeyAdvice());
+    }
+    checksums.check(external);
+    // The user can have configured another cluster's transit key too.
+    if (!current.sealKeys().includeExternalKeyOf(older.sealOfChecksums(), external)
+        && !isSealedWithFormerKey()) {
+      throw SealedChecksums.changed();
+    }
+  }
+
+  /** Returns whether the cluster has this seal, as far as its type and key ID show. */
   private boolean isPresent(Seal seal) {
-    return current.seals().stream().anyMatch(seal::hasKeyOf);
+    return current.sealKeys().seals().stream().anyMatch(seal::hasKeyOf);
   }
 
   private boolean isSealedWithItsOwnShamirKey() throws IOException {
@@ -112,15 +122,15 @@ record OlderSnapshotCheck(
 
   /**
    * Returns whether the older snapshot verifies with the external seal key that it names, which the
-   * cluster no longer uses. A forger can own a KMS key too, so that key must also decrypt a keyring
-   * of this cluster.
+   * cluster no longer uses. A forger can own a KMS key too, so the same key must also decrypt a
+   * keyring of this cluster.
    */
   private boolean isSealedWithFormerKey() throws IOException {
     if (!older.checksums().message().needsService()) {
       return false;
     }
     try (OpenSnapshot byItself = older.unseal(external)) {
-      if (!current.keyring().contains(byItself.keyring())) {
+      if (!byItself.isAuthentic() || !current.keyring().sharesKeyWith(byItself.keyring())) {
         throw SealedChecksums.changed();
       }
       return true;

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.snapshot;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,10 +15,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
-import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
@@ -31,30 +27,14 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  *
  * @param entries the storage entries that describe the cluster and its seal, mostly under {@code
  *     core/}, by storage key. They are kept in memory as stored, without decryption
- * @param rootKeys the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY}, which is a
- *     JSON array with the root key
- * @param rootKeyMessage that entry as the seal encrypted it
- * @param sealKey the AES key that decrypts that entry; empty with a transit seal or a spare key
- * @param unsealKeys the unseal or static seal keys that the user entered; empty with KMS
- * @param unwrapper the access to the seal's external key, for decrypting other data that the seal
- *     encrypted
- * @param seals the seal that encrypted the root key, and the seal that encrypted the checksums
- * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
- *     false if they name a seal key that isn't available, or isn't known to be the cluster's
+ * @param material the keys that opened the snapshot, which can be those of a newer one
  * @param deletionTimes when the KV secrets expire, once the snapshot was checked for damage
  */
-@SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
 public record OpenSnapshot(
     SealedSnapshot.Archive archive,
     SortedMap<String, byte[]> entries,
-    Keyring keyring,
-    byte[] rootKeys,
-    SealedMessage rootKeyMessage,
-    byte[] sealKey,
-    List<byte[]> unsealKeys,
-    SealKeyUnwrapper unwrapper,
-    List<Seal> seals,
-    boolean isAuthentic,
+    KeyMaterial material,
+    Authenticity authenticity,
     NamespaceFolders namespaceFolders,
     DeletionTimes deletionTimes)
     implements AutoCloseable {
@@ -63,46 +43,35 @@ public record OpenSnapshot(
   public OpenSnapshot(
       SealedSnapshot.Archive archive,
       SortedMap<String, byte[]> entries,
-      Keyring keyring,
-      byte[] rootKeys,
-      SealedMessage rootKeyMessage,
-      byte[] sealKey,
-      List<byte[]> unsealKeys,
-      SealKeyUnwrapper unwrapper,
-      List<Seal> seals,
-      boolean isAuthentic) {
-    this(
-        archive,
-        entries,
-        keyring,
-        rootKeys,
-        rootKeyMessage,
-        sealKey,
-        unsealKeys,
-        unwrapper,
-        seals,
-        isAuthentic,
-        new NamespaceFolders(),
-        new DeletionTimes());
+      KeyMaterial material,
+      Authenticity authenticity) {
+    this(archive, entries, material, authenticity, new NamespaceFolders(), new DeletionTimes());
+  }
+
+  public Keyring keyring() {
+    return material.keyring();
+  }
+
+  public SealKeys sealKeys() {
+    return material.seal();
+  }
+
+  /** Returns the unseal or static seal keys that the user entered; none with KMS or transit. */
+  public List<byte[]> unsealKeys() {
+    return sealKeys().entered();
+  }
+
+  public boolean isAuthentic() {
+    return authenticity == Authenticity.AUTHENTIC;
   }
 
   /**
-   * Opens another snapshot of the same cluster with a copy of this snapshot's keyring and seal
-   * keys.
+   * Returns this snapshot as an authentic one, for a caller that knows that a key of the running
+   * cluster sealed its checksums. Closing either erases the keys of both.
    */
-  OpenSnapshot keysFor(
-      SealedSnapshot.Archive other, SortedMap<String, byte[]> itsEntries, boolean isAuthentic) {
+  public OpenSnapshot asAuthentic() {
     return new OpenSnapshot(
-        other,
-        itsEntries,
-        new Keyring(keyring),
-        rootKeys.clone(),
-        rootKeyMessage,
-        sealKey.clone(),
-        unsealKeys.stream().map(byte[]::clone).toList(),
-        unwrapper,
-        seals,
-        isAuthentic);
+        archive, entries, material, Authenticity.AUTHENTIC, namespaceFolders, deletionTimes);
   }
 
   /**
@@ -113,65 +82,24 @@ public record OpenSnapshot(
     // Test with the stored copy of the root key, because a server encrypts that copy with the
     // newest encryption key after each rotation.
     String copy = entries.containsKey("core/root-key") ? "core/root-key" : "core/master";
-    return keyring.canDecrypt(copy, entries.getOrDefault(copy, new byte[0]));
-  }
-
-  /**
-   * Encrypts content with the cluster's seal key, as the server does. Fails if the snapshot was
-   * opened with a spare key, which doesn't provide the seal key.
-   */
-  public byte[] seal(byte[] content) throws IOException {
-    if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
-      throw new UnavailableKeyException(
-          "This operation requires the KMS key that unseals Vault. A spare key (from 'vault-snapshot spare-key') isn't enough. Run the command again with access to the KMS key. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
-    }
-    return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
-  }
-
-  /**
-   * Decrypts a message with the keys that unsealed this snapshot, or returns nothing if they don't
-   * fit. The caller zeroes the result.
-   */
-  public Optional<byte[]> unseal(SealedMessage message) throws IOException {
-    if (!seals.getFirst().hasEnteredKeys()) {
-      return message.open(unwrapper);
-    }
-    // A static seal can have a previous key besides the one that encrypts the root key.
-    for (byte[] key : Stream.concat(Stream.of(sealKey), unsealKeys.stream()).toList()) {
-      Optional<byte[]> content = message.open(SealKeyUnwrapper.of(key));
-      if (content.isPresent()) {
-        return content;
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** Returns whether this cluster's unseal keys or auto-unseal key also open another seal. */
-  public boolean opens(Seal other) throws IOException {
-    SealedMessage itsRootKey = new SealedMessage(other.rootKeyBytes());
-    if (!seals.getFirst().hasEnteredKeys()) {
-      return seals.stream().anyMatch(other::hasKeyOf)
-          && !unwrapper.needDifferentKeys(rootKeyMessage, itsRootKey);
-    }
-    Optional<byte[]> opened = unseal(itsRootKey);
-    opened.ifPresent(key -> Arrays.fill(key, (byte) 0));
-    return opened.isPresent();
+    return keyring().canDecrypt(copy, entries.getOrDefault(copy, new byte[0]));
   }
 
   /** Returns how keys are derived for a copy into this cluster. A rekey changes the result. */
   public CopyKeys copyKeys() throws IOException {
     return new CopyKeys(
         clusterId().filter(id -> !id.isEmpty()).orElseThrow(() -> StoredJson.unknownForm(CLUSTER)),
-        seals.getFirst().isShamir()
-            ? sealKey
+        sealKeys().ofRootKey().isShamir()
+            ? sealKeys().aesKey()
             : entries.getOrDefault(SealEntries.RECOVERY_KEY, new byte[0]));
   }
 
   /**
-   * Returns whether this cluster provably wrote a snapshot, or is a copy of the cluster that did.
+   * Returns whether the snapshot has a mount table, and fails if the keyring doesn't decrypt it.
+   * Every cluster has one, because it lists the built-in mounts too.
    */
-  public boolean descendsFrom(OpenSnapshot snapshot) throws IOException {
-    return snapshot.isAuthentic && copyKeys().holdsKeyOf(keyring, snapshot.keyring);
+  public boolean hasMountTable() throws IOException {
+    return !new MountTables(this, "").entries(MountTables.TABLES.getFirst()).isEmpty();
   }
 
   /** Returns the secrets engines and auth methods in the root namespace's mount tables. */
@@ -242,18 +170,7 @@ public record OpenSnapshot(
    */
   public OpenSnapshot reading(SealedSnapshot.Archive other) {
     return new OpenSnapshot(
-        other,
-        entries,
-        keyring,
-        rootKeys,
-        rootKeyMessage,
-        sealKey,
-        unsealKeys,
-        unwrapper,
-        seals,
-        isAuthentic,
-        namespaceFolders,
-        new DeletionTimes());
+        other, entries, material, authenticity, namespaceFolders, new DeletionTimes());
   }
 
   /** Returns the storage keys in {@link #entries} that begin with {@code prefix}. */
@@ -264,12 +181,12 @@ public record OpenSnapshot(
   /** Returns the decrypted content of one of {@link #entries}. */
   public Optional<byte[]> content(String key) throws DamagedArchiveException {
     byte[] value = entries.get(key);
-    return value == null ? Optional.empty() : Optional.of(keyring.decrypt(key, value));
+    return value == null ? Optional.empty() : Optional.of(keyring().decrypt(key, value));
   }
 
   /** Decrypts an entry that contains JSON. */
   public JsonObject json(String key, byte[] value) throws IOException {
-    return StoredJson.parse(key, keyring.decrypt(key, value));
+    return StoredJson.parse(key, keyring().decrypt(key, value));
   }
 
   /** Returns the decrypted JSON of one of {@link #entries}. */
@@ -295,10 +212,7 @@ public record OpenSnapshot(
   /** Zeroes the keyring, root key, seal key and unseal keys in memory. */
   @Override
   public void close() {
-    Arrays.fill(rootKeys, (byte) 0);
-    Arrays.fill(sealKey, (byte) 0);
-    unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
-    keyring.close();
+    material.erase();
   }
 
   /** Receives storage records one at a time, each with its storage key. */
@@ -331,7 +245,7 @@ public record OpenSnapshot(
       while (reader.next(prefix)) {
         String key = reader.key();
         byte[] value = reader.value();
-        visitor.accept(key, () -> keyring.decrypt(key, value));
+        visitor.accept(key, () -> keyring().decrypt(key, value));
       }
     }
   }

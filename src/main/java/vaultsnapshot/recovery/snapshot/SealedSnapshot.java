@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -15,13 +16,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.EntryOrder;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.SealLayout;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.recovery.snapshot.seal.SealedChecksums;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
@@ -46,6 +50,9 @@ public final class SealedSnapshot {
 
   public static final String OTHER_CLUSTER =
       "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, see docs/recover/keys.md#snapshots-with-other-keys";
+
+  private static final String UNSORTED =
+      "The CLI can't read the snapshot %s, because its records aren't sorted by their storage keys, one record for each key. Either someone has modified the snapshot, or a newer server uses another format. Use another snapshot, or a newer release of vault-snapshot (docs/reference/versions.md).";
 
   /**
    * Matches the storage keys of the entries that are kept in memory, because they are needed for
@@ -107,7 +114,9 @@ public final class SealedSnapshot {
     try (EntryReader reader = new EntryReader(archive.open())) {
       takenAt = reader.archive().time();
       long bytes = 0;
+      EntryOrder order = new EntryOrder();
       while (reader.next("")) {
+        order.add(reader.keyBytes());
         String key = reader.key();
         Matcher large = LARGE_FOLDERS.matcher(key);
         if (large.lookingAt()) {
@@ -121,6 +130,11 @@ public final class SealedSnapshot {
           }
           entries.put(key, reader.value());
         }
+      }
+      // The loop skips most entries of an unpacked archive, whose order was noted while unpacking.
+      if (!order.isAscending()
+          || (reader.archive() instanceof UnpackedArchive.Pass pass && !pass.isAscending())) {
+        throw new ExplainedException(UNSORTED.formatted(Printable.line(source.location())));
       }
       checksums =
           new SealedChecksums(
@@ -236,7 +250,13 @@ public final class SealedSnapshot {
    */
   public OpenSnapshot unseal(List<byte[]> unsealKeys) throws IOException {
     if (seal().isStatic()) {
-      return unseal((id, _) -> staticKey(id, unsealKeys).clone(), unsealKeys);
+      // Keep only the keys that this snapshot uses. The user may have entered others for a forged
+      // snapshot, and those must not count as keys of the running cluster.
+      List<byte[]> used = new ArrayList<>();
+      for (String id : staticKeyIds()) {
+        used.add(staticKey(id, unsealKeys));
+      }
+      return unseal((id, _) -> staticKey(id, used).clone(), used);
     }
     byte[] combined = ShamirShares.combine(unsealKeys);
     try {
@@ -278,22 +298,22 @@ public final class SealedSnapshot {
     byte[] rootKeys = entries.containsKey(ROOT_KEY) ? content : storedForm(key);
     byte[] rootKey = firstKey(rootKeys);
     try {
+      Authenticity authenticity =
+          checksums.areSealedWith(key) || seal().sharesExternalKeyWith(sealOfChecksums(), sealKey)
+              ? Authenticity.AUTHENTIC
+              : Authenticity.SECOND_KEY;
+      SealKeys sealKeys =
+          new SealKeys(
+              seal(),
+              sealOfChecksums(),
+              key,
+              unsealKeys.stream().map(byte[]::clone).toList(),
+              // Don't keep an unwrapper that uses the keys the user entered, because the caller
+              // erases those.
+              unsealKeys.isEmpty() ? sealKey : SealKeyUnwrapper.unavailable());
       Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
       return new OpenSnapshot(
-          archive,
-          entries,
-          keyring,
-          rootKeys,
-          message,
-          key,
-          unsealKeys.stream().map(byte[]::clone).toList(),
-          // Don't keep an unwrapper that uses the keys the user entered, because the caller erases
-          // those.
-          unsealKeys.isEmpty() ? sealKey : SealKeyUnwrapper.unavailable(),
-          List.of(seal(), sealOfChecksums()),
-          // The snapshot counts as authentic only if its checksums and its root key name the same
-          // KMS key, because anybody can seal checksums with a KMS key of their own.
-          !checksums.message().hasWrappedKey() || seal().hasKeyOf(sealOfChecksums()));
+          archive, entries, new KeyMaterial(sealKeys, rootKeys, keyring), authenticity);
     } finally {
       Arrays.fill(rootKey, (byte) 0);
     }
@@ -302,18 +322,10 @@ public final class SealedSnapshot {
   /** Decrypts the keyring without the seal, and so without checking the sealed checksums. */
   OpenSnapshot unsealWithRootKey(byte[] rootKey) throws IOException {
     Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
-    byte[] rootKeys = storedForm(rootKey);
-    return new OpenSnapshot(
-        archive,
-        entries,
-        keyring,
-        rootKeys,
-        rootKeyMessage(),
-        new byte[0],
-        List.of(),
-        SealKeyUnwrapper.unavailable(),
-        List.of(seal(), sealOfChecksums()),
-        false);
+    KeyMaterial material =
+        new KeyMaterial(
+            SealKeys.unavailable(seal(), sealOfChecksums()), storedForm(rootKey), keyring);
+    return new OpenSnapshot(archive, entries, material, Authenticity.UNCHECKED);
   }
 
   /**
@@ -322,7 +334,7 @@ public final class SealedSnapshot {
    * access that opened {@code newer}.
    */
   public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
-    return unsealWith(newer, newer.unwrapper());
+    return unsealWith(newer, newer.sealKeys().unwrapper());
   }
 
   /**
@@ -336,18 +348,34 @@ public final class SealedSnapshot {
    * @throws DamagedArchiveException if the archive was changed
    */
   public OpenSnapshot unsealWith(OpenSnapshot newer, SealKeyUnwrapper external) throws IOException {
-    try (OpenSnapshot unchecked = newer.keysFor(archive, entries, false)) {
+    try (OpenSnapshot unchecked = withKeysOf(newer, Authenticity.UNCHECKED)) {
       try {
-        unchecked.mounts();
+        requireMountTable(unchecked);
       } catch (DamagedArchiveException unreadable) {
         if (unchecked.hasNewestKey()) {
           throw unreadable;
         }
         throw new OtherClusterException(unreadable);
       }
-      boolean isAuthentic = new OlderSnapshotCheck(this, unchecked, newer, external).isAuthentic();
-      return newer.keysFor(archive, entries, isAuthentic);
+      return withKeysOf(newer, new OlderSnapshotCheck(this, unchecked, newer, external).run());
     }
+  }
+
+  private OpenSnapshot withKeysOf(OpenSnapshot newer, Authenticity authenticity) {
+    return new OpenSnapshot(archive, entries, newer.material().copy(), authenticity);
+  }
+
+  /** A keyring fits only if it decrypts something, so a missing table must not pass. */
+  private static void requireMountTable(OpenSnapshot opened) throws IOException {
+    if (!opened.hasMountTable()) {
+      throw DamagedArchiveException.unusable("its mount table (core/mounts) is missing");
+    }
+    opened.mounts();
+  }
+
+  /** Returns whether the root key and the checksums name different keys of a static seal. */
+  public boolean namesTwoStaticKeys() throws IOException {
+    return seal().isStatic() && staticKeyIds().size() > 1;
   }
 
   /**

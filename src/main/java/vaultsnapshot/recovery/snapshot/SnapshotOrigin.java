@@ -51,11 +51,15 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {
-      if (reader.find(SealedSnapshot.NON_VOTERS)) {
-        origin.accept(reader.key(), reader.value());
-      }
-      while (reader.next("core/")) {
-        origin.accept(reader.key(), reader.value());
+      // Stop after core/, but only once the seal was found: a later server may use another order.
+      boolean isPastCore = false;
+      while (!isPastCore && reader.next("")) {
+        String key = reader.key();
+        if (key.startsWith("core/") || key.equals(SealedSnapshot.NON_VOTERS)) {
+          origin.accept(key, reader.value());
+        } else {
+          isPastCore = origin.sealEntries.containsKey(SealedSnapshot.SEAL_CONFIG);
+        }
       }
       // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao
       // 2.0.

@@ -48,15 +48,17 @@ public final class SpareKeyMaker implements AutoCloseable {
               + " Generate recovery keys, take a backup, and try again.");
     }
     storedRecoveryKey = new SealedMessage(stored);
-    Seal seal = snapshot.seals().getFirst();
-    if (!snapshot.isAuthentic() || !seal.hasKeyOf(Seal.of(seal.type(), storedRecoveryKey))) {
+    Seal seal = snapshot.sealKeys().ofRootKey();
+    if (!snapshot.isAuthentic()
+        || !seal.hasKeyOf(snapshot.sealKeys().ofChecksums())
+        || !seal.hasKeyOf(Seal.of(seal.type(), storedRecoveryKey))) {
       throw new ExplainedException(
           "No spare key can be created, because the snapshot is sealed with two KMS keys instead of one."
               + " If you changed the cluster's KMS key, restart its nodes, take a backup, and"
               + " try again. Otherwise, the snapshot has been tampered with.");
     }
     recoveryKey =
-        storedRecoveryKey.open(snapshot.unwrapper()).orElseThrow(SealedChecksums::changed);
+        snapshot.sealKeys().decrypt(storedRecoveryKey).orElseThrow(SealedChecksums::changed);
   }
 
   /** Fails unless the cluster unseals with AWS KMS. */
@@ -88,11 +90,16 @@ public final class SpareKeyMaker implements AutoCloseable {
               + " taken. Check for typos. If you have rekeyed since then, take a new backup"
               + " first.");
     }
-    byte[] rootKey = SealedSnapshot.firstKey(snapshot.rootKeys());
+    byte[] rootKey = SealedSnapshot.firstKey(snapshot.material().rootKeys());
     try {
       SpareKey made =
           SpareKeyCipher.encrypt(
-              now, snapshot.rootKeyMessage(), storedRecoveryKey, threshold, rootKey, recoveryKey);
+              now,
+              snapshot.sealKeys().ofRootKey().message(),
+              storedRecoveryKey,
+              threshold,
+              rootKey,
+              recoveryKey);
       // Test the serialized key, so that an unusable file is noticed now and not during an outage.
       SpareKey read = SpareKey.fromJson("that was just made", made.toJson());
       new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(read)).unseal(shares).close();

@@ -3,8 +3,11 @@ package vaultsnapshot.cli.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,9 +16,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.keys.CopySeal;
+import vaultsnapshot.support.keys.Forger;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
 
 /**
  * The cluster ID decides what {@code restore} asks, even if the Raft addresses suggest otherwise.
@@ -64,6 +71,54 @@ final class CopyOrMoveIT {
           .containsSubsequence("same or clone", "same or clone", "A move:")
           .doesNotContain("still running");
       assertThat(ask(replaced, snapshot, keys, "n", "Clone")).contains("A copy:");
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void copyKeepsItsBatchTokensAndOwnsItsEarlierBackup() {
+    try (KeyedCluster production = new KeyedCluster(Unseal.SHAMIR, "");
+        KeyedCluster staging = new KeyedCluster(Unseal.SHAMIR, "")) {
+      KvStore own = new BaoSetup(staging.admin()).kv("own");
+      own.write("db", Map.of("password", "staging"));
+      Path backup = staging.snapshot();
+      String batch = copyAndIssueBatchToken(staging, production);
+      String plan =
+          staging.restore(production.snapshot(), production.input(), "--copy", "--no-backup");
+
+      assertThat(staging.accepts(batch)).isTrue();
+      assertThat(plan).contains("its batch tokens can stay valid");
+      assertThat(staging.restore(backup, staging.input(), "--no-backup", "--move"))
+          .doesNotContain("forged", "takes over");
+      assertThat(own.read("db")).contains(Map.of("password", "staging"));
+    }
+  }
+
+  private static String copyAndIssueBatchToken(KeyedCluster copy, KeyedCluster source) {
+    copy.restore(source.snapshot(), source.input(), "--copy", "--no-backup");
+    JsonObject request = Json.of("type", "batch", "policies", List.of("default"));
+    return copy.admin()
+        .post("auth/token/create-orphan", request)
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
+  /** The cluster's own key seals the file, as if a later server had written another order. */
+  @Test
+  void unsortedSnapshotIsSentUnchanged() throws Exception {
+    try (KeyedCluster cluster = new KeyedCluster(Unseal.SHAMIR, "")) {
+      KvStore kv = new BaoSetup(cluster.admin()).kv("kv");
+      kv.write("db", Map.of("password", "real"));
+      Path sorted = cluster.snapshot();
+      Path unsorted =
+          new Forger(sorted, "", sorted, CopySeal.shamir(cluster.shares()))
+              .forge(Set.of(Forger.Edit.MOUNTS_OUT_OF_ORDER), new Random(0), cluster.newFile());
+      kv.delete("db");
+
+      assertThat(cluster.restore(unsorted, List.of(), "--decrypt", "--no-backup"))
+          .containsSubsequence("Unchecked", "its records aren't sorted", "Restored");
+      assertThat(kv.read("db")).contains(Map.of("password", "real"));
     }
   }
 

@@ -228,7 +228,7 @@ final class EverythingArrivesIT {
 
     assertThat(copy.output())
         .contains(
-            "All tokens will stop working here, except this cluster's own root tokens",
+            "Service tokens will stop working here, except this cluster's own root tokens",
             "before you use them: database/",
             "The secrets engines and auth methods weren't checked",
             "No node needs a restart");

@@ -48,6 +48,13 @@ final class RollbackAfterRotationIT {
     Waiting.until("the backup's data", Duration.ofMinutes(1), () -> vault.has(NEWER));
   }
 
+  @Test
+  void withKeysTheNodeIsUnsealed() {
+    assertThat(OperatedCluster.output(rollBack("--decrypt"), 0)).contains("Restored");
+
+    assertThat(vault.has(NEWER)).isTrue();
+  }
+
   private Result rollBack(String option) {
     return vault.run(
         new TestCommandLine(vault.variables()),

@@ -93,7 +93,8 @@ public final class CraftedSnapshot {
         (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
     meta.addProperty("Size", state.size());
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    ArchiveWriter.write(archive, meta.toString(), state.size(), state::writeTo, original::seal);
+    ArchiveWriter.write(
+        archive, meta.toString(), state.size(), state::writeTo, original.sealKeys()::encrypt);
     return archive.toByteArray();
   }
 
@@ -102,6 +103,7 @@ public final class CraftedSnapshot {
   }
 
   public OpenSnapshot open() throws IOException {
-    return OpenableSnapshots.sealed(archive()).unseal(SealKeyUnwrapper.of(original.sealKey()));
+    return OpenableSnapshots.sealed(archive())
+        .unseal(SealKeyUnwrapper.of(original.sealKeys().aesKey()));
   }
 }

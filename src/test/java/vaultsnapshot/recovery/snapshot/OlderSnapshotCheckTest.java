@@ -91,7 +91,7 @@ final class OlderSnapshotCheckTest {
         change(
             "awskms",
             entries -> {
-              entries.put(SealedSnapshot.ROOT_KEY, sealWithOtherKmsKey(own.rootKeys()));
+              entries.put(SealedSnapshot.ROOT_KEY, sealWithOtherKmsKey(own.material().rootKeys()));
               entries.put(Keyring.ENTRY, own.entries().get(Keyring.ENTRY));
             },
             (sums, _) -> sealWithOtherKmsKey(sums));
@@ -132,7 +132,7 @@ final class OlderSnapshotCheckTest {
     new SnapshotRewriter(open(name), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
-    return sealed(out.toByteArray()).unseal(SealKeyUnwrapper.of(target.sealKey()));
+    return sealed(out.toByteArray()).unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
   }
 
   private static OpenSnapshot open(String name) throws IOException {

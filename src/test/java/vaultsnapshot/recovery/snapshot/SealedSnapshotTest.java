@@ -80,7 +80,7 @@ final class SealedSnapshotTest {
     new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
-    SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKey().clone());
+    SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKeys().aesKey().clone());
     assertThat(sealed(out.toByteArray()).unseal(targetKey).mounts()).isEqualTo(old.mounts());
     assertThatThrownBy(
             () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> Set.of("")))

@@ -35,9 +35,9 @@ final class SpareKeysTest {
   void recordedSpareKeyOpensItsSnapshot() throws IOException {
     try (OpenSnapshot opened = spares(RECORDED).unseal(SHARES)) {
       assertThat(RecordCheck.of(opened)).isEqualTo(RecordCheck.of(withKms()));
-      assertThat(opened.rootKeys()).isEqualTo(withKms().rootKeys());
+      assertThat(opened.material().rootKeys()).isEqualTo(withKms().material().rootKeys());
       assertThat(opened.isAuthentic()).isFalse();
-      assertThatThrownBy(() -> opened.seal(new byte[1]))
+      assertThatThrownBy(() -> opened.sealKeys().encrypt(new byte[1]))
           .hasMessageContaining("requires the KMS key");
     }
   }
@@ -48,7 +48,8 @@ final class SpareKeysTest {
       SpareKey one = maker.make(SHARES, Instant.EPOCH);
       assertThat(one.salt()).isNotEqualTo(maker.make(SHARES, Instant.EPOCH).salt());
       assertThat(one.toJson())
-          .doesNotContain(new String(withKms().rootKeys(), 2, 40, StandardCharsets.US_ASCII));
+          .doesNotContain(
+              new String(withKms().material().rootKeys(), 2, 40, StandardCharsets.US_ASCII));
       assertThatThrownBy(() -> maker.make(SHARES.subList(0, 1), Instant.EPOCH))
           .isInstanceOf(WrongKeyException.class);
     }

@@ -60,7 +60,6 @@ final class UnpackedSnapshotTest {
     Random random = new Random(1);
     SortedSet<String> keys = new TreeSet<>();
     while (keys.size() < 400) {
-      // Some keys are longer than the part of an entry that the index sees.
       String start = random.nextInt(4) == 0 ? "1".repeat(5_000) : "";
       keys.add(start + Integer.toString(random.nextInt(3_000), 4));
     }

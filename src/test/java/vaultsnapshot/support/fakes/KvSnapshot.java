@@ -84,7 +84,7 @@ public final class KvSnapshot {
               }
             }
           },
-          base::seal);
+          base.sealKeys()::encrypt);
     }
   }
 
@@ -134,7 +134,7 @@ public final class KvSnapshot {
               state.write(entry(entry.getKey(), entry.getValue().get()));
             }
           },
-          base::seal);
+          base.sealKeys()::encrypt);
     }
   }
 

@@ -96,14 +96,14 @@ public final class KeyHunter {
         : decrypt(key, Arrays.copyOfRange(value, 5, value.length), name);
   }
 
-  private static Optional<byte[]> unseal(Map<Integer, byte[]> message, byte[] key) {
+  static Optional<byte[]> unseal(Map<Integer, byte[]> message, byte[] key) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     joined.writeBytes(message.getOrDefault(2, new byte[0]));
     joined.writeBytes(message.get(1));
     return decrypt(key, joined.toByteArray(), "");
   }
 
-  private static Optional<byte[]> decrypt(byte[] key, byte[] message, String additionalData) {
+  static Optional<byte[]> decrypt(byte[] key, byte[] message, String additionalData) {
     try {
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(
@@ -121,23 +121,27 @@ public final class KeyHunter {
 
   /** Returns a snapshot's records as stored. */
   public static Map<String, byte[]> records(Path snapshot) throws IOException {
+    ByteBuffer state = ByteBuffer.wrap(member(snapshot, "state.bin"));
+    Map<String, byte[]> records = new TreeMap<>();
+    while (state.hasRemaining()) {
+      Map<Integer, byte[]> record = fields(bytes(state));
+      records.put(new String(record.get(1), UTF_8), record.getOrDefault(2, new byte[0]));
+    }
+    return records;
+  }
+
+  static byte[] member(Path snapshot, String name) throws IOException {
     try (TarArchiveInputStream tar =
         new TarArchiveInputStream(new GZIPInputStream(Files.newInputStream(snapshot)))) {
       TarArchiveEntry member;
       do {
         member = tar.getNextEntry();
-      } while (!member.getName().equals("state.bin"));
-      ByteBuffer state = ByteBuffer.wrap(tar.readAllBytes());
-      Map<String, byte[]> records = new TreeMap<>();
-      while (state.hasRemaining()) {
-        Map<Integer, byte[]> record = fields(bytes(state));
-        records.put(new String(record.get(1), UTF_8), record.getOrDefault(2, new byte[0]));
-      }
-      return records;
+      } while (!member.getName().equals(name));
+      return tar.readAllBytes();
     }
   }
 
-  private static Map<Integer, byte[]> fields(byte[] protobuf) {
+  static Map<Integer, byte[]> fields(byte[] protobuf) {
     Map<Integer, byte[]> fields = new HashMap<>();
     ByteBuffer in = ByteBuffer.wrap(protobuf);
     while (in.hasRemaining()) {

@@ -46,6 +46,8 @@ public final class NoticeTexts {
       case OTHER_CLUSTER ->
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt or copied the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
+      case UNPROVEN_CLUSTER_ID ->
+          "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(

@@ -7,10 +7,10 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 
@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
  *     a local file
  * @param newCluster whether the user passed {@code --new-cluster}, which forces the snapshot onto a
  *     new node that has different keys
+ * @param provenance what the keys say; empty until the snapshot and the target are both decrypted
  */
 public record ClusterComparison(
     TargetCluster target,
@@ -30,7 +31,8 @@ public record ClusterComparison(
     Optional<String> reportedVersion,
     SnapshotMeta meta,
     SnapshotOrigin origin,
-    boolean newCluster) {
+    boolean newCluster,
+    Optional<Provenance> provenance) {
   /** Which cluster a snapshot was taken from, relative to the target cluster. */
   public enum Source {
     TARGET,
@@ -42,25 +44,40 @@ public record ClusterComparison(
     OTHER_CLUSTER
   }
 
-  /**
-   * Returns the comparison with the cluster ID from the decrypted snapshot. Without it, a copy
-   * looks like its source if both have the same Raft addresses, as with Helm.
-   */
-  public ClusterComparison withIdOf(OpenSnapshot snapshot) throws IOException {
-    try {
-      return new ClusterComparison(
-          target,
-          snapshot.clusterId().or(() -> clusterId),
-          reportedVersion,
-          meta,
-          origin,
-          newCluster);
-    } catch (DamagedArchiveException reportedByRestoreDamage) {
-      return this;
-    }
+  /** Compares without any keys. */
+  public ClusterComparison(
+      TargetCluster target,
+      Optional<String> clusterId,
+      Optional<String> reportedVersion,
+      SnapshotMeta meta,
+      SnapshotOrigin origin,
+      boolean newCluster) {
+    this(target, clusterId, reportedVersion, meta, origin, newCluster, Optional.empty());
   }
 
+  /**
+   * Returns the comparison with what decryption has revealed. Without the snapshot's cluster ID, a
+   * copy looks like its source if both have the same Raft addresses, as with Helm.
+   */
+  public ClusterComparison with(OpenSnapshot snapshot, Optional<Provenance> known)
+      throws IOException {
+    Optional<String> id = clusterId;
+    try {
+      id = snapshot.clusterId().or(() -> clusterId);
+    } catch (DamagedArchiveException reportedByRestoreDamage) {
+      // Keep the ID from the object's metadata.
+    }
+    return new ClusterComparison(target, id, reportedVersion, meta, origin, newCluster, known);
+  }
+
+  /**
+   * Returns which cluster took the snapshot. Without keys, that is only what the snapshot claims,
+   * and the server rejects a snapshot that its seal doesn't verify.
+   */
   public Source source() {
+    if (provenance.isPresent() && !provenance.get().isOwn()) {
+      return Source.OTHER_CLUSTER;
+    }
     boolean sameData =
         clusterId
             .map(target.node().clusterId()::equals)
@@ -103,12 +120,19 @@ public record ClusterComparison(
   }
 
   /**
-   * Returns whether the restore can't continue until the user chooses {@code --copy} or {@code
-   * --move}, so that a script must pass one. That is the case if the choice is still open and the
-   * snapshot must be rewritten.
+   * Returns whether the snapshot can't be rewritten until the user chooses {@code --copy} or {@code
+   * --move}, so that a script must pass one. Only an authentic snapshot that the target's seal
+   * already opens can do without.
    */
   public boolean requiresCopyOrMove(OldCluster oldCluster) {
-    return needsRewriting() && isUndecided(oldCluster);
+    boolean isDoubtful =
+        provenance.filter(keys -> !keys.isOwn() || !keys.isAuthentic()).isPresent();
+    return isUndecided(oldCluster) && (needsRewriting() || isDoubtful);
+  }
+
+  /** Returns whether the snapshot has the target's ID, although no key ties it to the target. */
+  public boolean hasUnprovenId() {
+    return provenance.filter(Provenance::hasUnprovenId).isPresent();
   }
 
   /** Returns whether the snapshot comes from Vault and the target runs OpenBao, or the reverse. */
@@ -172,15 +196,12 @@ public record ClusterComparison(
 
   /**
    * Refuses {@code --copy} if the target is the cluster that took the snapshot. On Kubernetes, a
-   * separate copy can have the same node addresses and secrets engines as the original, so only the
-   * cluster ID in the decrypted snapshot tells the two clusters apart.
+   * separate copy can have the same node addresses and secrets engines as the original, so only
+   * decrypting both tells the two clusters apart.
    */
-  public void requireOtherCluster(OpenSnapshot snapshot, OldCluster oldCluster) throws IOException {
-    if (oldCluster != OldCluster.RUNS) {
-      return;
-    }
-    Optional<String> id = snapshot.cluster().flatMap(cluster -> Json.text(cluster, "id"));
-    if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
+  public void requireOtherCluster(OldCluster oldCluster) throws InvalidInputException {
+    boolean hasClusterId = provenance.filter(Provenance::hasClusterId).isPresent();
+    if (oldCluster == OldCluster.RUNS && source() == Source.TARGET && hasClusterId) {
       throw new InvalidInputException(
           "--copy",
           "the snapshot was taken from %s itself. A copy must go to a different cluster, so set VAULT_ADDR to that cluster's address. The cluster was not changed."

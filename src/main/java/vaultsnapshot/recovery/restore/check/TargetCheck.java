@@ -129,7 +129,7 @@ public final class TargetCheck {
     if (incoming instanceof IncomingSnapshot.MadeForTarget made) {
       // The fresh snapshot proves that the server can use its seal. Rewriting also encrypts with
       // the seal's key, so test that the user may do so, and not only decrypt.
-      made.fresh().seal(new byte[1]);
+      made.fresh().sealKeys().encrypt(new byte[1]);
     } else if (incoming instanceof IncomingSnapshot.Unchanged plain
         && !plain.sealHasWorked()
         && !target.seal().hasEnteredKeys()) {

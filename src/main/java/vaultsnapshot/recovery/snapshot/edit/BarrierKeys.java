@@ -24,14 +24,16 @@ final class BarrierKeys {
   /** Keeps the snapshot's keys, so that its clients' batch tokens stay valid. */
   static ChangedEntries keep(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
-    changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
+    changes.replace(
+        SealedSnapshot.ROOT_KEY,
+        Optional.of(target.sealKeys().encrypt(snapshot.material().rootKeys())));
     return changes;
   }
 
   /** Replaces the snapshot's keys with {@link CopyKeys}, and re-encrypts every entry. */
   static ChangedEntries replace(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
     CopyKeys keys = target.copyKeys();
-    byte[] sourceRootKey = SealedSnapshot.firstKey(snapshot.rootKeys());
+    byte[] sourceRootKey = SealedSnapshot.firstKey(snapshot.material().rootKeys());
     byte[] rootKey = keys.derive(sourceRootKey);
     byte[] rootKeys = SealedSnapshot.storedForm(rootKey);
     try {
@@ -42,7 +44,7 @@ final class BarrierKeys {
           new ChangedEntries(snapshot, Optional.of(new Keyring(keyring, rootKey)));
       List.of(VAULT_ROOT_KEY, OPENBAO_ROOT_KEY, UPGRADES).forEach(changes::remove);
       changes.replace(Keyring.ENTRY, Optional.of(keyring));
-      changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(rootKeys)));
+      changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.sealKeys().encrypt(rootKeys)));
       changes.put(rootKeyRecordOf(target), CopyKeys.rootKeyRecord(rootKey));
       return changes;
     } finally {

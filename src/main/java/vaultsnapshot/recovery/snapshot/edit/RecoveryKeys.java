@@ -42,6 +42,8 @@ final class RecoveryKeys {
 
   private static Optional<byte[]> keyOf(OpenSnapshot snapshot) throws IOException {
     byte[] stored = snapshot.entries().get(SealEntries.RECOVERY_KEY);
-    return stored == null ? Optional.empty() : snapshot.unseal(new SealedMessage(stored));
+    return stored == null
+        ? Optional.empty()
+        : snapshot.sealKeys().decrypt(new SealedMessage(stored));
   }
 }

@@ -136,7 +136,7 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    ArchiveWriter.write(out, meta, stateBytes, content, target::seal);
+    ArchiveWriter.write(out, meta, stateBytes, content, target.sealKeys()::encrypt);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {

@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -63,6 +64,7 @@ public final class SnapshotMerge {
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
   private final MountRecords mountRecords;
+  private final Provenance provenance;
 
   /**
    * The changes to merge into the fresh snapshot.
@@ -107,7 +109,7 @@ public final class SnapshotMerge {
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     changes.mounts().forEach(mount -> folders.add(oldMounts.folderOf(mount)));
     changes.records().forEach(change -> records.put(change.key(), change));
-    requireSameCluster(beforePause, older, folders);
+    provenance = requireTrusted(beforePause, older, folders);
     Map<String, byte[]> marked = new HashMap<>();
 
     for (NamespacedMount mount : changes.mounts()) {
@@ -134,6 +136,11 @@ public final class SnapshotMerge {
     mountRecords.reencryptInto(file);
   }
 
+  /** Returns whose the older snapshot is, and whether it is authentic. */
+  public Provenance provenance() {
+    return provenance;
+  }
+
   /** Returns roughly how many bytes larger than the fresh snapshot the merged snapshot can be. */
   public long addedBytes() {
     return mountRecords.sizeBytes()
@@ -153,19 +160,21 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Fails unless the running cluster can trust and read the older snapshot's entries. Either its
-   * keyring must decrypt them, or it must {@linkplain OpenSnapshot#descendsFrom descend from} the
-   * snapshot. Its server version must support their format.
+   * Fails unless the running cluster can trust and read the older snapshot's entries. Its {@link
+   * Provenance} must allow a pause, and the server's version must support their format.
    *
    * @param copied the storage prefixes of the entries that will be copied
    */
-  public static void requireSameCluster(
+  public static Provenance requireTrusted(
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
+    Provenance provenance = Provenance.of(older, current);
+    if (!provenance.allowsPause()) {
+      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
+    }
     List<String> prefixes = new ArrayList<>(copied);
     prefixes.add("core/mounts");
-    boolean usesOwnKeyring =
-        !current.keyring().contains(older.keyring()) && current.descendsFrom(older);
-    Keyring trusted = usesOwnKeyring ? older.keyring() : current.keyring();
+    // Only an authentic snapshot may bring records that the cluster's own keys don't decrypt.
+    Keyring trusted = provenance.isAuthentic() ? older.keyring() : current.keyring();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
@@ -182,6 +191,7 @@ public final class SnapshotMerge {
           "The snapshot comes from %s, but the cluster runs %s. From a newer version or a different product, you can recover only KV secrets, transit keys, CAs and policies. For other items, use a snapshot from the cluster's version or an older one."
               .formatted(then, now));
     }
+    return provenance;
   }
 
   /**

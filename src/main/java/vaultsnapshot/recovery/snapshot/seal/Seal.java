@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import vaultsnapshot.core.text.Printable;
@@ -106,10 +107,21 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isFound() && type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
 
-  public byte[] rootKeyBytes() {
+  /**
+   * Returns whether a service would decrypt the messages of both seals with the same key. Unlike
+   * {@link #hasKeyOf}, this tells transit keys apart.
+   */
+  public boolean sharesExternalKeyWith(Seal other, SealKeyUnwrapper service) throws IOException {
+    return !hasEnteredKeys()
+        && hasKeyOf(other)
+        && !service.needDifferentKeys(message(), other.message());
+  }
+
+  /** Returns what the seal encrypted, which is usually the root key. */
+  public SealedMessage message() {
     byte[] bytes = new byte[rootKey.remaining()];
     rootKey.duplicate().get(bytes);
-    return bytes;
+    return new SealedMessage(bytes);
   }
 
   private Optional<String> chosenKey() {

@@ -53,9 +53,7 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
     try {
       return one.isTransit()
           && other.isTransit()
-          && of(one)
-              .needDifferentKeys(
-                  new SealedMessage(one.rootKeyBytes()), new SealedMessage(other.rootKeyBytes()));
+          && of(one).needDifferentKeys(one.message(), other.message());
     } catch (IOException noAccess) {
       return false;
     }
@@ -89,7 +87,7 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
    */
   public Optional<String> whyUnavailable(Seal seal) throws DamagedArchiveException {
     SealKeyUnwrapper key = of(seal);
-    SealedMessage rootKey = new SealedMessage(seal.rootKeyBytes());
+    SealedMessage rootKey = seal.message();
     try {
       if (rootKey.isOpenedBy(key)) {
         return Optional.empty();

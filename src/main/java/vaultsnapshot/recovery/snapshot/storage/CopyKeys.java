@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 import vaultsnapshot.core.archive.Sha256;
@@ -58,21 +59,21 @@ public final class CopyKeys {
   }
 
   /**
-   * Returns whether the cluster's keyring holds one of a snapshot's keys, unchanged or derived.
+   * Returns whether the cluster's keyring holds one of a snapshot's keys in derived form.
    *
    * <p>Never accept the reverse, a snapshot whose keys are derived from the cluster's: a copy's
    * administrators know those keys, and could forge snapshots for its source.
    */
-  public boolean holdsKeyOf(Keyring cluster, Keyring snapshot) {
-    return cluster.sharesKeyWith(snapshot)
-        || snapshot.keys().entrySet().stream()
-            .anyMatch(key -> {
-              byte[] held = cluster.keys().get(key.getKey());
-              byte[] derived = derive(key.getValue());
-              boolean matches = MessageDigest.isEqual(held, derived);
-              Arrays.fill(derived, (byte) 0);
-              return matches;
-            });
+  public boolean holdsDerivedKey(Keyring cluster, Keyring snapshot) {
+    for (Map.Entry<Integer, byte[]> key : snapshot.keys().entrySet()) {
+      byte[] derived = derive(key.getValue());
+      boolean isHeld = MessageDigest.isEqual(derived, cluster.keys().get(key.getKey()));
+      Arrays.fill(derived, (byte) 0);
+      if (isHeld) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest.Owner;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -121,6 +123,9 @@ public final class SnapshotUnsealer implements AutoCloseable {
                   .formatted(snapshot.location(), seal.type());
       throw new UnavailableKeyException(Printable.line(what) + failure.getMessage(), failure);
     }
+    if (owner == Owner.RUNNING_CLUSTER) {
+      return opened.asAuthentic();
+    }
     if (!opened.isAuthentic()) {
       dialog.show(new UnsealNotice.HasTwoKeys());
     }
@@ -152,15 +157,20 @@ public final class SnapshotUnsealer implements AutoCloseable {
    *
    * <p>If the older snapshot was sealed with a former static seal key, {@link #unsealOlder} prompts
    * for that key to check for tampering. This method only warns, because the prompt would consume a
-   * line that a script pipes to {@code recover} as the answer to another question. It does prompt
-   * if the older snapshot has two static seal keys, and the cluster no longer has the one that
-   * sealed the checksums.
+   * line that a script pipes to {@code recover} as the answer to another question.
    *
+   * @return a snapshot that is the cluster's {@linkplain Provenance.Verdict#OWN own}
    * @throws OtherClusterException if the current keyring doesn't decrypt the older snapshot
    */
   public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot current)
       throws IOException, InterruptedException {
-    return unsealWith(older, current, false);
+    OpenSnapshot opened = unsealWith(older, current, false);
+    // If a spare key had to open it, the snapshot has brought a keyring of its own.
+    if (!Provenance.of(opened, current).isOwn()) {
+      opened.close();
+      throw new OtherClusterException();
+    }
+    return opened;
   }
 
   private OpenSnapshot unsealWith(
@@ -170,7 +180,16 @@ public final class SnapshotUnsealer implements AutoCloseable {
     try {
       opened = older.unsealWith(current, services.of(older.seal()));
     } catch (UnavailableKeyException unavailable) {
-      return unsealWithoutService(older, current, unavailable);
+      if (!older.namesTwoStaticKeys()) {
+        return unsealWithoutService(older, current, unavailable);
+      }
+      if (asksForFormerKey) {
+        return unsealWithSecondStaticKey(older, current);
+      }
+      throw new ExplainedException(
+          "The snapshot %s can't be checked for tampering, because its checksums have a static seal key that neither its root key nor the cluster uses. Either the seal's key was rotated again after the snapshot was taken, or someone has modified the snapshot. Use another snapshot, or see docs/recover/keys.md#snapshots-with-other-keys"
+              .formatted(Printable.line(older.location())),
+          unavailable);
     }
     if (opened.isAuthentic()) {
       return opened;
@@ -187,21 +206,25 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return opened;
   }
 
+  private OpenSnapshot unsealWithSecondStaticKey(SealedSnapshot older, OpenSnapshot current)
+      throws IOException, InterruptedException {
+    byte[] key = entered.staticKey(older, older.staticKeyIds().getLast(), Owner.SNAPSHOT);
+    try {
+      OpenSnapshot opened = older.unsealWith(current, SealKeyUnwrapper.of(key));
+      dialog.show(new UnsealNotice.HasTwoKeys());
+      return opened;
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
   /**
-   * Decrypts an older snapshot whose tamper check failed because its seal key is unavailable. For a
-   * static seal, it prompts for that key. For AWS KMS, it tries a spare key.
+   * Decrypts an older snapshot whose tamper check failed because its seal key is unavailable. For
+   * AWS KMS, it tries a spare key.
    */
   private OpenSnapshot unsealWithoutService(
       SealedSnapshot older, OpenSnapshot current, UnavailableKeyException unavailable)
       throws IOException, InterruptedException {
-    if (older.seal().isStatic()) {
-      byte[] key = entered.staticKey(older, older.staticKeyIds().getLast(), Owner.SNAPSHOT);
-      try {
-        return older.unsealWith(current, SealKeyUnwrapper.of(key));
-      } finally {
-        Arrays.fill(key, (byte) 0);
-      }
-    }
     if (!current.isAuthentic()) {
       // The current snapshot wasn't verified with its seal key either, as when a spare key opened
       // it. So decrypt the older snapshot on its own, which can also use a spare key.

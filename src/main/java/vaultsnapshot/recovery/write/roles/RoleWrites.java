@@ -87,7 +87,7 @@ public final class RoleWrites {
     if (mustBeAtomic(writes.values(), planned, older)) {
       return NONE;
     }
-    SnapshotMerge.requireSameCluster(cluster.snapshot(), older.snapshot(), List.of());
+    SnapshotMerge.requireTrusted(cluster.snapshot(), older.snapshot(), List.of());
     Task<DataApi> activeNode = cluster.activeNode();
     Map<FullPath, Scheduled> scheduled = new TreeMap<>();
     for (Map.Entry<FullPath, RoleWrite> write : writes.entrySet()) {

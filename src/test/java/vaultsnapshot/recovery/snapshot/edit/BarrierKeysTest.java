@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
@@ -38,10 +40,12 @@ final class BarrierKeysTest {
     OpenSnapshot refreshed = copy(production, staging);
     OpenSnapshot other = copy(production, OpenableSnapshots.vault());
 
-    assertThat(refreshed.rootKeys()).isEqualTo(staging.rootKeys()).isNotEqualTo(other.rootKeys());
+    assertThat(refreshed.material().rootKeys())
+        .isEqualTo(staging.material().rootKeys())
+        .isNotEqualTo(other.material().rootKeys());
     assertThat(refreshed.keyring().contains(staging.keyring())).isTrue();
-    assertThat(refreshed.descendsFrom(production)).isTrue();
-    assertThat(staging.descendsFrom(other)).isFalse();
+    assertThat(Provenance.of(production, refreshed).verdict()).isEqualTo(Provenance.Verdict.SOURCE);
+    assertThat(Provenance.of(other, staging).allowsPause()).isFalse();
   }
 
   @Test
@@ -69,24 +73,17 @@ final class BarrierKeysTest {
         new OpenSnapshot(
             production.archive(),
             production.entries(),
-            production.keyring(),
-            production.rootKeys(),
-            production.rootKeyMessage(),
-            new byte[0],
-            List.of(),
-            production.unwrapper(),
-            production.seals(),
-            false);
+            production.material(),
+            Authenticity.UNCHECKED);
 
-    SnapshotMerge.requireSameCluster(staging, production, List.of());
-    assertThatThrownBy(() -> SnapshotMerge.requireSameCluster(staging, unchecked, List.of()))
+    SnapshotMerge.requireTrusted(staging, production, List.of());
+    assertThatThrownBy(() -> SnapshotMerge.requireTrusted(staging, unchecked, List.of()))
         .hasMessage(SealedSnapshot.OTHER_CLUSTER);
   }
 
   private void assertRefused(OpenSnapshot forgery) {
     assertThat(forgery.isAuthentic()).isTrue();
-    assertThatThrownBy(
-            () -> SnapshotMerge.requireSameCluster(production, forgery, List.of("logical/")))
+    assertThatThrownBy(() -> SnapshotMerge.requireTrusted(production, forgery, List.of("logical/")))
         .hasMessage(SealedSnapshot.OTHER_CLUSTER);
   }
 
@@ -103,6 +100,6 @@ final class BarrierKeysTest {
     archive.writeTo(out);
     assertThat(archive.sizeBytes()).isEqualTo(out.size());
     return OpenableSnapshots.sealed(out.toByteArray())
-        .unseal(SealKeyUnwrapper.of(target.sealKey()));
+        .unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
   }
 }

@@ -18,12 +18,15 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.ChangedSnapshotTest;
+import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -157,18 +160,15 @@ final class SnapshotRewriterTest {
             throw new UnavailableKeyException("The token has expired.");
           }
         };
+    SealKeys keys = own.sealKeys();
+    SealKeys failing =
+        new SealKeys(keys.ofRootKey(), keys.ofChecksums(), keys.aesKey(), List.of(), expired);
     OpenSnapshot target =
         new OpenSnapshot(
             own.archive(),
             own.entries(),
-            own.keyring(),
-            own.rootKeys(),
-            own.rootKeyMessage(),
-            own.sealKey(),
-            List.of(),
-            expired,
-            own.seals(),
-            true);
+            new KeyMaterial(failing, own.material().rootKeys(), own.keyring()),
+            Authenticity.AUTHENTIC);
 
     try (InputStream archive = new RewrittenArchive(own, target, new ChangedEntries(own)).open()) {
       assertThatThrownBy(archive::readAllBytes).hasMessage("The token has expired.");
@@ -205,6 +205,6 @@ final class SnapshotRewriterTest {
         .archive()
         .writeTo(out);
     return OpenableSnapshots.sealed(out.toByteArray())
-        .unseal((keyId, wrappedKey) -> target.sealKey().clone());
+        .unseal((keyId, wrappedKey) -> target.sealKeys().aesKey().clone());
   }
 }

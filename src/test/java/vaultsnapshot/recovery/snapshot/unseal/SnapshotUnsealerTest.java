@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.snapshot.Authenticity;
+import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
@@ -23,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.support.fakes.NoAws;
 
 /** Which keys the user is asked for, and which doubts are shown. */
@@ -120,17 +123,13 @@ final class SnapshotUnsealerTest {
     OpenSnapshot old = before.unseal(STATIC_KEY);
     byte[] newKey = new byte[32];
     Seal seal = new Seal("static", "2027-01", ByteBuffer.allocate(0));
+    SealKeys rotated =
+        new SealKeys(seal, seal, newKey, List.of(newKey), SealKeyUnwrapper.unavailable());
     return new OpenSnapshot(
         old.archive(),
         old.entries(),
-        old.keyring(),
-        old.rootKeys(),
-        old.rootKeyMessage(),
-        newKey,
-        List.of(newKey),
-        SealKeyUnwrapper.unavailable(),
-        List.of(seal, seal),
-        true);
+        new KeyMaterial(rotated, old.material().rootKeys(), old.keyring()),
+        Authenticity.AUTHENTIC);
   }
 
   private static final class User implements UnsealDialog {

@@ -1,0 +1,17 @@
+package vaultsnapshot.recovery.snapshot;
+
+/** What a snapshot's sealed checksums prove about tampering. */
+public enum Authenticity {
+  /**
+   * One seal key protects both the checksums and the root key, or a key of the running cluster
+   * sealed the checksums.
+   */
+  AUTHENTIC,
+  /**
+   * The checksums are right, but have another seal key than the root key. Anybody can seal
+   * checksums with a key of their own, so that proves nothing unless the key is the cluster's.
+   */
+  SECOND_KEY,
+  /** The checksums prove nothing, as when a spare key opened the snapshot or its seal is gone. */
+  UNCHECKED
+}

@@ -1,0 +1,123 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Optional;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.seal.SealKeys;
+
+/**
+ * Decides whose a snapshot is, for every command that has the keys of the running cluster.
+ *
+ * <p>Only keys count as proof. The owner of a test copy can put any cluster ID and node addresses
+ * into a snapshot, and can copy encrypted records from the source's files. A different cluster ID
+ * can therefore rule a snapshot out, but the same one proves nothing.
+ *
+ * @param isAuthentic whether the snapshot is {@linkplain Authenticity#AUTHENTIC authentic}. An own
+ *     snapshot that isn't may have lost records, or have older ones
+ * @param hasClusterId whether the snapshot has the cluster's ID
+ */
+public record Provenance(Proof proof, boolean isAuthentic, boolean hasClusterId) {
+  public enum Verdict {
+    OWN,
+    /** The cluster is a copy of the cluster that took the snapshot. */
+    SOURCE,
+    UNRELATED
+  }
+
+  /** The key that ties a snapshot to the cluster. */
+  public enum Proof {
+    /** The cluster holds one of the snapshot's encryption keys. */
+    ENCRYPTION_KEY,
+    /**
+     * The cluster's current seal key opens the snapshot. A copy has only that key in common with
+     * its backup from before the restore.
+     */
+    SEAL_KEY,
+    /** The snapshot is authentic, and the cluster holds one of its keys in derived form. */
+    DERIVED_KEY,
+    NONE
+  }
+
+  /**
+   * Compares the keys of a snapshot with those of the running cluster.
+   *
+   * @param cluster a fresh snapshot of that cluster, opened with its seal
+   */
+  public static Provenance of(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
+    boolean isAuthentic = snapshot.isAuthentic() || hasSealedChecksums(cluster, snapshot);
+    Optional<String> clusterId = idOf(cluster);
+    boolean hasClusterId = clusterId.isPresent() && clusterId.equals(idOf(snapshot));
+
+    Proof proof = Proof.NONE;
+    if (cluster.keyring().sharesKeyWith(snapshot.keyring())) {
+      proof = Proof.ENCRYPTION_KEY;
+    } else if (hasSealedRootKey(cluster, snapshot)) {
+      proof = Proof.SEAL_KEY;
+    } else if (isAuthentic && isCopyOf(cluster, snapshot)) {
+      proof = Proof.DERIVED_KEY;
+    }
+    return new Provenance(proof, isAuthentic, hasClusterId);
+  }
+
+  public Verdict verdict() {
+    return switch (proof) {
+      case ENCRYPTION_KEY, SEAL_KEY -> Verdict.OWN;
+      case DERIVED_KEY -> Verdict.SOURCE;
+      case NONE -> Verdict.UNRELATED;
+    };
+  }
+
+  public boolean isOwn() {
+    return verdict() == Verdict.OWN;
+  }
+
+  /** Returns whether the snapshot's stored records may be merged into the running cluster. */
+  public boolean allowsPause() {
+    return switch (proof) {
+      case ENCRYPTION_KEY, DERIVED_KEY -> true;
+      // Clusters that share a KMS key must not get each other's users by mistake.
+      case SEAL_KEY -> isAuthentic && hasClusterId;
+      case NONE -> false;
+    };
+  }
+
+  /** Returns whether the snapshot has the cluster's ID, although no key ties it to the cluster. */
+  public boolean hasUnprovenId() {
+    return hasClusterId && verdict() == Verdict.UNRELATED;
+  }
+
+  private static boolean hasSealedChecksums(OpenSnapshot cluster, OpenSnapshot snapshot)
+      throws IOException {
+    return snapshot.authenticity() == Authenticity.SECOND_KEY
+        && cluster.sealKeys().opens(snapshot.sealKeys().ofChecksums());
+  }
+
+  private static boolean hasSealedRootKey(OpenSnapshot cluster, OpenSnapshot snapshot)
+      throws IOException {
+    SealKeys claimed = snapshot.sealKeys();
+    Optional<byte[]> rootKeys = cluster.sealKeys().open(claimed.ofRootKey());
+    if (rootKeys.isEmpty()) {
+      return false;
+    }
+    // A forger can copy the cluster's stored root key, and have a spare key open another keyring.
+    boolean openedKeyring = MessageDigest.isEqual(rootKeys.get(), snapshot.material().rootKeys());
+    Arrays.fill(rootKeys.get(), (byte) 0);
+    return openedKeyring;
+  }
+
+  private static boolean isCopyOf(OpenSnapshot cluster, OpenSnapshot snapshot) throws IOException {
+    // The derivation needs the cluster's ID.
+    return idOf(cluster).isPresent()
+        && cluster.copyKeys().holdsDerivedKey(cluster.keyring(), snapshot.keyring());
+  }
+
+  private static Optional<String> idOf(OpenSnapshot snapshot) throws IOException {
+    try {
+      return snapshot.clusterId().filter(id -> !id.isEmpty());
+    } catch (DamagedArchiveException reportedByRecordCheck) {
+      return Optional.empty();
+    }
+  }
+}

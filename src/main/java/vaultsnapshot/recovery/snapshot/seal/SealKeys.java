@@ -1,0 +1,112 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The seal keys that opened a snapshot, or the access to them. There are two if the seal's key
+ * changed while the server was running.
+ *
+ * @param ofRootKey the seal that encrypted the root key
+ * @param ofChecksums the seal that encrypted the checksums
+ * @param aesKey the key that decrypts the stored root key; empty with a transit seal or a spare key
+ * @param entered the unseal keys or static seal keys that the user entered; empty with KMS
+ * @param unwrapper the access to a key in an external service
+ */
+@SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
+public record SealKeys(
+    Seal ofRootKey,
+    Seal ofChecksums,
+    byte[] aesKey,
+    List<byte[]> entered,
+    SealKeyUnwrapper unwrapper) {
+
+  /** Describes the seals of a snapshot that was opened without their keys. */
+  public static SealKeys unavailable(Seal ofRootKey, Seal ofChecksums) {
+    return new SealKeys(
+        ofRootKey, ofChecksums, new byte[0], List.of(), SealKeyUnwrapper.unavailable());
+  }
+
+  public SealKeys copy() {
+    List<byte[]> enteredCopies = entered.stream().map(byte[]::clone).toList();
+    return new SealKeys(ofRootKey, ofChecksums, aesKey.clone(), enteredCopies, unwrapper);
+  }
+
+  public List<Seal> seals() {
+    return List.of(ofRootKey, ofChecksums);
+  }
+
+  /**
+   * Returns the keys that are in memory. A static seal can have a second one, for the checksums.
+   */
+  public List<byte[]> localKeys() {
+    return Stream.concat(Stream.of(aesKey), entered.stream()).toList();
+  }
+
+  /**
+   * Encrypts content as the server does. Fails if the snapshot was opened with a spare key, which
+   * doesn't provide the seal key.
+   */
+  public byte[] encrypt(byte[] content) throws IOException {
+    SealedMessage rootKey = ofRootKey.message();
+    if (aesKey.length == 0 && !rootKey.isTransit()) {
+      throw new UnavailableKeyException(
+          "This operation requires the KMS key that unseals Vault. A spare key (from 'vault-snapshot spare-key') isn't enough. Run the command again with access to the KMS key. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
+    }
+    return unwrapper.encrypt(rootKey, content, aesKey).bytes();
+  }
+
+  /**
+   * Decrypts a message, or returns nothing if no key fits. With an external service, that can be
+   * any key that the user has access to, so success proves nothing. The caller zeroes the result.
+   */
+  public Optional<byte[]> decrypt(SealedMessage message) throws IOException {
+    if (!ofRootKey.hasEnteredKeys()) {
+      return message.open(unwrapper);
+    }
+    for (byte[] key : localKeys()) {
+      Optional<byte[]> content = message.open(SealKeyUnwrapper.of(key));
+      if (content.isPresent()) {
+        return content;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Decrypts another seal's message, but only with one of these keys. The caller zeroes the result.
+   */
+  public Optional<byte[]> open(Seal other) throws IOException {
+    boolean mayFit = ofRootKey.hasEnteredKeys() || includeExternalKeyOf(other, unwrapper);
+    return mayFit ? decrypt(other.message()) : Optional.empty();
+  }
+
+  /** Returns whether one of these keys encrypted another seal's message. */
+  public boolean opens(Seal other) throws IOException {
+    Optional<byte[]> content = open(other);
+    content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
+    return content.isPresent();
+  }
+
+  /** Returns whether a service would decrypt another seal's message with one of these keys. */
+  public boolean includeExternalKeyOf(Seal other, SealKeyUnwrapper service) throws IOException {
+    for (Seal own : seals()) {
+      if (own.sharesExternalKeyWith(other, service)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public void erase() {
+    localKeys().forEach(key -> Arrays.fill(key, (byte) 0));
+  }
+
+  @Override
+  public String toString() {
+    return "seal keys";
+  }
+}

@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Provenance.Verdict;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+
+final class ProvenanceTest {
+  private final OpenSnapshot production = OpenableSnapshots.openBao();
+  private final OpenSnapshot beforeCopy = OpenableSnapshots.incident("before");
+  private final OpenSnapshot staging = restore(production, beforeCopy, Purpose.COPY);
+
+  ProvenanceTest() throws IOException {}
+
+  @Test
+  void movedClusterOwnsItsEarlierSnapshots() throws IOException {
+    Provenance earlier = Provenance.of(production, restore(production, beforeCopy, Purpose.MOVE));
+
+    assertThat(earlier.verdict()).isEqualTo(Verdict.OWN);
+    assertThat(earlier.allowsPause()).isTrue();
+  }
+
+  @Test
+  void copyOwnsItsBackupFromBeforeTheRestore() throws IOException {
+    Provenance backup = Provenance.of(beforeCopy, staging);
+
+    assertThat(staging.keyring().sharesKeyWith(beforeCopy.keyring())).isFalse();
+    assertThat(backup.verdict()).isEqualTo(Verdict.OWN);
+    assertThat(backup.allowsPause()).isTrue();
+  }
+
+  @Test
+  void sharedSealKeyAloneAllowsNoPause() throws IOException {
+    OpenSnapshot neighbor = withId(beforeCopy, "neighbor");
+
+    assertThat(Provenance.of(neighbor, staging).verdict()).isEqualTo(Verdict.OWN);
+    assertThat(Provenance.of(neighbor, staging).allowsPause()).isFalse();
+  }
+
+  @Test
+  void trustRunsFromTheSourceToItsCopy() throws IOException {
+    assertThat(Provenance.of(production, staging).verdict()).isEqualTo(Verdict.SOURCE);
+    assertThat(Provenance.of(production, staging).allowsPause()).isTrue();
+    assertThat(Provenance.of(staging, production).verdict()).isEqualTo(Verdict.UNRELATED);
+  }
+
+  @Test
+  void unauthenticSnapshotIsNotTheSources() throws IOException {
+    OpenSnapshot unchecked = with(production, production.material(), Authenticity.UNCHECKED);
+
+    assertThat(Provenance.of(unchecked, staging).verdict()).isEqualTo(Verdict.UNRELATED);
+  }
+
+  @Test
+  void clusterIdProvesNothing() throws IOException {
+    Provenance forged =
+        Provenance.of(withId(staging, production.clusterId().orElseThrow()), production);
+
+    assertThat(forged.hasUnprovenId()).isTrue();
+    assertThat(forged.allowsPause()).isFalse();
+    assertThat(Provenance.of(staging, production).hasUnprovenId()).isFalse();
+  }
+
+  /** A forged spare key can open one keyring, while the snapshot has another stored root key. */
+  @Test
+  void copiedRootKeyEntryProvesNothing() throws IOException {
+    KeyMaterial mixed =
+        new KeyMaterial(production.sealKeys(), staging.material().rootKeys(), staging.keyring());
+
+    assertThat(Provenance.of(with(staging, mixed, Authenticity.UNCHECKED), production).verdict())
+        .isEqualTo(Verdict.UNRELATED);
+  }
+
+  @Test
+  void secondSealKeyCountsOnlyInTheClusterThatHasIt() throws IOException {
+    OpenSnapshot twoKeys = with(production, production.material(), Authenticity.SECOND_KEY);
+    OpenSnapshot moved = restore(production, beforeCopy, Purpose.MOVE);
+
+    assertThat(Provenance.of(twoKeys, production).isAuthentic()).isTrue();
+    assertThat(Provenance.of(twoKeys, moved).isAuthentic()).isFalse();
+  }
+
+  @Test
+  void keyringThatDecryptsNoMountTableOpensNothing() throws IOException {
+    SealedSnapshot withoutTables =
+        OpenableSnapshots.sealed(
+            new CraftedSnapshot(production)
+                .without(MountTables.TABLES.toArray(String[]::new))
+                .archive());
+
+    assertThatThrownBy(() -> withoutTables.unsealWith(production))
+        .hasMessageContaining("its mount table (core/mounts) is missing");
+    assertThatThrownBy(() -> withoutTables.unsealWith(staging))
+        .isInstanceOf(OtherClusterException.class);
+  }
+
+  private static OpenSnapshot withId(OpenSnapshot snapshot, String id) throws IOException {
+    return new CraftedSnapshot(snapshot).with(OpenSnapshot.CLUSTER, Json.of("id", id)).open();
+  }
+
+  private static OpenSnapshot with(
+      OpenSnapshot snapshot, KeyMaterial keys, Authenticity authenticity) {
+    return new OpenSnapshot(snapshot.archive(), snapshot.entries(), keys, authenticity);
+  }
+
+  private static OpenSnapshot restore(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
+      throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(source, target, purpose, _ -> Set.of("")).archive().writeTo(out);
+    return OpenableSnapshots.sealed(out.toByteArray())
+        .unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
+  }
+}
