@@ -51,9 +51,6 @@ public final class SealedSnapshot {
   public static final String OTHER_CLUSTER =
       "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, see docs/recover/keys.md#snapshots-with-other-keys";
 
-  private static final String UNSORTED =
-      "The CLI can't read the snapshot %s, because its records aren't sorted by their storage keys, one record for each key. Either someone has modified the snapshot, or a newer server uses another format. Use another snapshot, or a newer release of vault-snapshot (docs/reference/versions.md).";
-
   /**
    * Matches the storage keys of the entries that are kept in memory, because they are needed for
    * decryption or describe the cluster. The list of locked users in {@code core/login/} is left
@@ -134,7 +131,9 @@ public final class SealedSnapshot {
       // The loop skips most entries of an unpacked archive, whose order was noted while unpacking.
       if (!order.isAscending()
           || (reader.archive() instanceof UnpackedArchive.Pass pass && !pass.isAscending())) {
-        throw new ExplainedException(UNSORTED.formatted(Printable.line(source.location())));
+        throw new ExplainedException(
+            "The CLI can't read the snapshot %s, because its records aren't sorted by their storage keys, one record for each key. Either someone has modified the snapshot, or a newer server uses another format. Use another snapshot, or a newer release of vault-snapshot (docs/reference/versions.md)."
+                .formatted(Printable.line(source.location())));
       }
       checksums =
           new SealedChecksums(
