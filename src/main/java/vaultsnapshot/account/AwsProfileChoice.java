@@ -11,6 +11,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
+import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
@@ -32,6 +33,8 @@ public final class AwsProfileChoice {
   private volatile Optional<String> typedProfile = Optional.empty();
   private volatile Optional<String> typedRegion = Optional.empty();
 
+  private Consumer<String> warnings = _ -> {};
+
   public AwsProfileChoice(Map<String, String> variables) {
     this.variables = new AwsVariables(variables);
     this.logins = new Logins(this.variables);
@@ -45,9 +48,13 @@ public final class AwsProfileChoice {
     typedRegion = region;
   }
 
-  /** Warns once if AWS's time differs from {@code clock}. Call this before the first session. */
+  /**
+   * Warns once if AWS's time differs from {@code clock}, and once if requests to AWS bypass a SOCKS
+   * proxy. Call this before the first session.
+   */
   public synchronized void checkClock(InstantSource clock, Consumer<String> warnings) {
     clockCheck = Optional.of(new ClockCheck(clock, warnings));
+    this.warnings = warnings;
   }
 
   public Optional<String> typedProfile() {
@@ -127,9 +134,20 @@ public final class AwsProfileChoice {
       session =
           new AwsSession(
               settings, chosen.isPresent() ? logins.ofProfile(settings) : logins.ofShell(settings));
+      if (sessions.isEmpty()) {
+        warnAboutSocks();
+      }
       sessions.put(key, session);
     }
     return session;
+  }
+
+  private void warnAboutSocks() {
+    Optional<String> proxy = variables.get("HTTPS_PROXY").or(() -> variables.get("https_proxy"));
+    if (proxy.filter(ProxySettings::namesSocks).isPresent()) {
+      warnings.accept(
+          "Warning: Requests to AWS don't use the SOCKS proxy in HTTPS_PROXY. To use it only for Vault, and clear this warning, set VAULT_PROXY_ADDR instead.");
+    }
   }
 
   /**

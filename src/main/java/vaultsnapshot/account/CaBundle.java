@@ -58,7 +58,7 @@ public final class CaBundle {
     try {
       Problems problems = new Problems();
       String pem = TextDecoder.decode(Files.readAllBytes(variables.file(name.get())));
-      List<X509Certificate> cas = Pem.certificates(origin, pem, problems);
+      List<X509Certificate> cas = Pem.caBundle(origin, pem, problems).certificates();
       problems.throwIfAny("Configuration error");
       TrustManager[] managers = withJavaCas(cas);
       return Optional.of(() -> managers);

@@ -256,7 +256,7 @@ final class GatewayIT {
 
     assertThat(result.exitCode()).isEqualTo(3);
     assertThat(result.err())
-        .contains(answer, "doesn't come from Vault", "VAULT_HEADERS")
+        .contains(answer, "doesn't come from Vault", "sent by nginx", "network.md")
         .doesNotContain("policy", "canary");
   }
 

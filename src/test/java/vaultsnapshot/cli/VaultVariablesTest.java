@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
@@ -230,6 +234,37 @@ final class VaultVariablesTest {
       assertThat(body.get("leader_client_key").getAsString())
           .isEqualToIgnoringNewLines(client.privateKeyPkcs8Pem());
     }
+  }
+
+  @Test
+  void joinNamesASkippedCa() {
+    try (FakeVault node = FakeVault.startLeader()) {
+      node.answer("/v1/sys/storage/raft/join", FakeVault.json(200, "{\"joined\":true}"));
+      String cas = SharedCertificates.CA.pem() + SharedCertificates.CA_WITHOUT_SUBJECT;
+      Map<String, String> variables =
+          Map.of("VAULT_ADDR", node.address().toString(), "BAO_CACERT_BYTES", cas);
+
+      assertThat(run(variables, "raft", "join", "https://leader:8200")).as(cli.err()).isZero();
+
+      assertThat(cli.err())
+          .containsSubsequence("skipped", "certificate 2 of 2", "in BAO_CACERT_BYTES");
+    }
+  }
+
+  @Test
+  void socksProxyIsUsedForBackupsButNotForAws() throws IOException {
+    Map<String, String> variables =
+        Map.of("HOME", "/nonexistent", "https_proxy", "socks5://127.0.0.1:1080");
+    List<String> warnings = new ArrayList<>();
+    AwsProfileChoice aws = new AwsProfileChoice(variables);
+    aws.checkClock(InstantSource.system(), warnings::add);
+
+    aws.session(Optional.empty(), "eu-west-1");
+    aws.session(Optional.empty(), "eu-west-2");
+
+    assertThat(warnings).singleElement().asString().contains("don't use the SOCKS proxy");
+    assertThat(Settings.readForCli(new Environment(variables, new Problems())).proxy().isSocks())
+        .isTrue();
   }
 
   @Test

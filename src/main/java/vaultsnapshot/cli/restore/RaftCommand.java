@@ -111,6 +111,11 @@ public record RaftCommand(CommandContext context) {
             "Sending your client certificate and its private key to %s, which uses them to reach the leader."
                 .formatted(node));
       }
+      settings
+          .unused()
+          .describeSkippedCas()
+          .ifPresent(skipped ->
+              context.warn("Warning: %s. They aren't sent to %s.".formatted(skipped, node)));
       SealStatus before = vault.system().sealStatus(node);
       vault.system().join(node, leader);
       context.print(describeJoin(node, before));

@@ -319,6 +319,11 @@ public final class SetupCommand implements Callable<Integer> {
             context.note(
                 "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
                     .formatted(address)));
+    vault
+        .unused()
+        .describeSkippedCas()
+        .ifPresent(skipped ->
+            context.note("Warning: " + skipped + ". Setup doesn't store them for the function."));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");

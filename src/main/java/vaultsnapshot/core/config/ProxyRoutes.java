@@ -30,6 +30,10 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   @Override
   protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
     ProxySettings settings = target.getSchemeName().equals("https") ? https : http;
+    if (settings.isSocks()) {
+      // The socket uses that proxy, so the HTTP client sees a direct connection.
+      return null;
+    }
     return settings.proxyFor(URI.create(target.toURI())).map(ProxyRoutes::host).orElse(null);
   }
 
@@ -37,7 +41,9 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   public static CredentialsProvider credentials(ProxySettings... proxies) {
     BasicCredentialsProvider provider = new BasicCredentialsProvider();
     for (ProxySettings settings : proxies) {
-      if (settings.proxy().isPresent() && settings.credentials().isPresent()) {
+      if (settings.proxy().isPresent()
+          && !settings.isSocks()
+          && settings.credentials().isPresent()) {
         String[] parts = settings.credentials().get().value().split(":", 2);
         provider.setCredentials(
             new AuthScope(host(settings.proxy().get())),

@@ -10,23 +10,59 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The proxy from {@code HTTPS_PROXY}, and the hosts from {@code NO_PROXY} that are reached without
- * it. The variables are interpreted as in Go programs such as {@code vault} and {@code bao}.
+ * A proxy, and the hosts that are reached without it. The variables are interpreted as in {@code
+ * vault} and {@code bao}.
  *
- * @param proxy the proxy's address, without user name and password
+ * @param proxy the proxy's address, without user name and password. Its scheme is http or socks5
  * @param credentials the user name and password for the proxy, separated by a colon
+ * @param excluded the entries of {@code NO_PROXY}
+ * @param forcedBy the Vault variable that names the proxy, if any. Such a proxy is used for all
+ *     hosts, even for loopback
  */
 public record ProxySettings(
-    Optional<URI> proxy, Optional<Secret> credentials, List<String> excluded) {
+    Optional<URI> proxy,
+    Optional<Secret> credentials,
+    List<String> excluded,
+    Optional<String> forcedBy) {
   public static final ProxySettings NONE =
-      new ProxySettings(Optional.empty(), Optional.empty(), List.of());
+      new ProxySettings(Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
-  /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
+  private static final String SOCKS = "socks5";
+
+  /** Vault's own proxy variables, in their order of precedence. */
+  private static final List<String> FORCING = List.of("VAULT_PROXY_ADDR", "VAULT_HTTP_PROXY");
+
+  /**
+   * Reads the HTTP proxy in {@code HTTPS_PROXY}. Use the result only if {@code
+   * environment.problems()} is empty.
+   */
   public static ProxySettings read(Environment environment) {
     return read(environment, "HTTPS_PROXY");
   }
 
   public static ProxySettings read(Environment environment, String variable) {
+    return read(environment, variable, /* allowsSocks= */ false);
+  }
+
+  /** Reads the HTTP or SOCKS proxy for the CLI's requests to Vault at these addresses. */
+  public static ProxySettings readForCli(Environment environment, List<URI> addresses) {
+    String variable =
+        FORCING.stream()
+            .filter(name -> environment.text(name).isPresent())
+            .findFirst()
+            .orElse("HTTPS_PROXY");
+    ProxySettings settings = read(environment, variable, /* allowsSocks= */ true);
+    if (addresses.stream().anyMatch(settings::exposes)) {
+      environment
+          .problems()
+          .add(
+              variable,
+              "is a proxy on another machine, so requests to an http:// address would cross the network unencrypted. Use https://, or unset the variable");
+    }
+    return settings;
+  }
+
+  private static ProxySettings read(Environment environment, String variable, boolean allowsSocks) {
     Optional<String> value = text(environment, variable);
     if (value.isEmpty()) {
       return NONE;
@@ -39,12 +75,19 @@ public record ProxySettings(
             .toList();
     try {
       URI uri = new URI(url);
-      if ("http".equalsIgnoreCase(uri.getScheme()) && uri.getHost() != null) {
-        int port = uri.getPort() < 0 ? 80 : uri.getPort();
+      boolean isSocks = allowsSocks && namesSocks(url);
+      // A token can be a valid host name, and would then appear in errors and DNS queries.
+      if ((isSocks || "http".equalsIgnoreCase(uri.getScheme()))
+          && uri.getHost() != null
+          && !SecretLookalikes.isToken(uri.getHost())
+          && uri.getPort() <= 65_535) {
+        int port = uri.getPort() >= 0 ? uri.getPort() : isSocks ? 1080 : 80;
         return new ProxySettings(
-            Optional.of(URI.create("http://" + uri.getHost() + ":" + port)),
+            Optional.of(
+                URI.create((isSocks ? SOCKS : "http") + "://" + uri.getHost() + ":" + port)),
             Optional.ofNullable(uri.getUserInfo()).map(Secret::new),
-            excluded);
+            excluded,
+            Optional.of(variable).filter(FORCING::contains).map(environment.problems()::nameOf));
       }
     } catch (URISyntaxException unreadable) {
       // Continue to the error message below. It doesn't quote the URL, which can contain a
@@ -52,8 +95,19 @@ public record ProxySettings(
     }
     environment
         .problems()
-        .add(variable, "isn't an HTTP proxy. Use an address such as http://proxy.example.com:3128");
+        .add(
+            variable,
+            allowsSocks
+                ? "isn't an HTTP or SOCKS5 proxy. Use an address such as http://proxy.example.com:3128 or socks5://127.0.0.1:1080"
+                : "isn't an HTTP proxy. Use an address such as http://proxy.example.com:3128");
     return NONE;
+  }
+
+  /**
+   * Returns whether a proxy variable's value names a SOCKS5 proxy. Go treats both schemes alike.
+   */
+  public static boolean namesSocks(String url) {
+    return url.matches("(?i)socks5h?://.*");
   }
 
   private static Optional<String> text(Environment environment, String name) {
@@ -65,7 +119,17 @@ public record ProxySettings(
     boolean direct =
         VaultAddressParser.isLoopback(address)
             || excluded.stream().anyMatch(entry -> excludes(entry, address));
-    return direct ? Optional.empty() : proxy;
+    return direct && forcedBy.isEmpty() ? Optional.empty() : proxy;
+  }
+
+  public boolean isSocks() {
+    return proxy.filter(address -> address.getScheme().equals(SOCKS)).isPresent();
+  }
+
+  /** Returns whether requests to an address would leave this machine without TLS. */
+  public boolean exposes(URI address) {
+    return address.getScheme().equals("http")
+        && proxyFor(address).filter(via -> !VaultAddressParser.isLoopback(via)).isPresent();
   }
 
   private static boolean excludes(String entry, URI address) {

@@ -63,6 +63,11 @@ public final class SecretLookalikes {
     return CONTENT.matcher(value).find() || !findIn(value).isEmpty();
   }
 
+  /** Returns whether a text that could also be a host name is a Vault token. */
+  static boolean isToken(String text) {
+    return text.matches("hv[sbr]\\.[\\w-]{20,}");
+  }
+
   /** Returns the parts of a text that look like a Vault token or a key. */
   public static List<String> findIn(String value) {
     Stream<String> base64 =

@@ -18,10 +18,20 @@ public record Settings(
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static Settings read(Environment environment) {
+    return read(environment, VaultAddressParser.read(environment), ProxySettings.read(environment));
+  }
+
+  /** Reads the settings for a backup that the CLI takes, which supports more proxies. */
+  public static Settings readForCli(Environment environment) {
+    List<URI> addresses = VaultAddressParser.read(environment);
+    return read(environment, addresses, ProxySettings.readForCli(environment, addresses));
+  }
+
+  private static Settings read(Environment environment, List<URI> addresses, ProxySettings proxy) {
     boolean samLocal = SamLocal.isUsed(environment);
     return new Settings(
-        VaultAddressParser.read(environment),
-        ProxySettings.read(environment),
+        addresses,
+        proxy,
         // A local run only has the template's default retention. Drop it, so that it isn't recorded
         // in the snapshot's metadata, where later backups would take it for the stack's retention.
         samLocal

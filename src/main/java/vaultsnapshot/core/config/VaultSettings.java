@@ -11,7 +11,6 @@ import java.util.Optional;
  *
  * @param addresses the addresses of at least one node, load balancer or gateway, each with a port
  * @param caCertificates the only trusted CAs; if empty, the client trusts the JVM's CAs
- * @param emptyCaFile the file in VAULT_CACERT if it is empty, which explains a TLS failure
  * @param tlsServerName the name that server certificates must contain, and that the client sends as
  *     SNI. If empty, the host in the address is used
  * @param allowedHosts the hosts to which the cluster may redirect the client, besides the hosts in
@@ -25,7 +24,7 @@ public record VaultSettings(
     List<URI> addresses,
     ProxySettings proxy,
     List<X509Certificate> caCertificates,
-    Optional<String> emptyCaFile,
+    UnusedSettings unused,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,

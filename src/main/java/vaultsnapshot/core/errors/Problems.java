@@ -35,7 +35,12 @@ public final class Problems {
    * @param description the rest of the sentence, such as "isn't set. Set it to ..."
    */
   public void add(String subject, String description) {
-    found.add(names.getOrDefault(subject, subject) + " " + description);
+    found.add(nameOf(subject) + " " + description);
+  }
+
+  /** Returns the name under which the user has set a setting. */
+  public String nameOf(String subject) {
+    return names.getOrDefault(subject, subject);
   }
 
   /**

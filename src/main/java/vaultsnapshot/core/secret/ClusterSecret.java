@@ -9,6 +9,7 @@ import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
 import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
 
@@ -17,14 +18,13 @@ import vaultsnapshot.core.errors.Problems;
  * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
- * @param emptyCaFile the file in VAULT_CACERT if it is empty, which explains a TLS failure
  * @param ignoredKeys the names of the secret's JSON keys that weren't used, in a form that is safe
  *     to log
  */
 public record ClusterSecret(
     Login login,
     List<X509Certificate> caCertificates,
-    Optional<String> emptyCaFile,
+    UnusedSettings unused,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
@@ -43,11 +43,11 @@ public record ClusterSecret(
     return ClusterSecretReader.read(json, naming, problems);
   }
 
-  ClusterSecret withEmptyCaFile(Optional<String> file) {
+  ClusterSecret with(UnusedSettings other) {
     return new ClusterSecret(
         login,
         caCertificates,
-        file,
+        other,
         tlsServerName,
         allowedHosts,
         clientCertificate,
@@ -70,7 +70,7 @@ public record ClusterSecret(
         addresses,
         proxy,
         caCertificates,
-        emptyCaFile,
+        unused,
         tlsServerName,
         allowedHosts,
         clientCertificate,

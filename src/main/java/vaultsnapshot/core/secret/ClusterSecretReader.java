@@ -22,6 +22,7 @@ import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
@@ -176,11 +177,17 @@ final class ClusterSecretReader {
   }
 
   private ClusterSecret connection(Login login) {
+    Pem.Bundle cas =
+        text("ca_cert")
+            .map(pem -> Pem.caBundle(naming.apply("ca_cert"), pem, problems))
+            .orElse(Pem.Bundle.EMPTY);
     return new ClusterSecret(
         login,
-        certificates("ca_cert"),
-        Optional.empty(),
-        text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", "a host name"),
+        cas.certificates(),
+        new UnusedSettings(cas.skipped(), Optional.empty(), List.of()),
+        // Drop the dot of a fully qualified name, which neither SNI nor certificates contain.
+        text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\\.?", "a host name")
+            .map(name -> name.replaceFirst("\\.$", "")),
         text("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))
             .flatMap(host ->
@@ -196,7 +203,10 @@ final class ClusterSecretReader {
   }
 
   private Optional<ClientCertificate> clientCertificate(boolean required) {
-    List<X509Certificate> chain = certificates("client_cert");
+    List<X509Certificate> chain =
+        text("client_cert")
+            .map(pem -> Pem.certificates(naming.apply("client_cert"), pem, problems))
+            .orElse(List.of());
     Optional<String> key = text("client_key");
     if (!has("client_cert") && key.isEmpty() && !required) {
       return Optional.empty();
@@ -211,12 +221,6 @@ final class ClusterSecretReader {
     return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));
-  }
-
-  private List<X509Certificate> certificates(String key) {
-    return text(key)
-        .map(pem -> Pem.certificates(naming.apply(key), pem, problems))
-        .orElse(List.of());
   }
 
   private Login login(String method) {

@@ -16,8 +16,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.ConnectionHelp;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Reads and writes certificates and private keys in PEM (RFC 7468).
@@ -29,50 +33,96 @@ import vaultsnapshot.core.errors.Problems;
 public final class Pem {
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
+  private static final String DAMAGED =
+      "contains a damaged certificate. Copy the whole PEM file again";
+
   private Pem() {}
 
   /**
-   * Parses all certificates in a PEM text. If the text has no certificate or a damaged one, adds a
-   * problem about the setting named {@code subject}, and returns an empty list.
+   * The certificates in a PEM text.
+   *
+   * @param skipped a description of each certificate that Java can't parse
+   */
+  public record Bundle(List<X509Certificate> certificates, List<String> skipped) {
+    static final Bundle EMPTY = new Bundle(List.of(), List.of());
+  }
+
+  /**
+   * Parses a certificate chain. If the text has no certificate or a damaged one, adds a problem
+   * about the setting named {@code subject}, and returns an empty list.
    */
   public static List<X509Certificate> certificates(String subject, String pem, Problems problems) {
-    try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      List<X509Certificate> certificates = new ArrayList<>();
-      for (byte[] der : blocks("CERTIFICATE", pem)) {
-        certificates.add(
-            (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
-      }
-      if (!certificates.isEmpty()) {
-        return List.copyOf(certificates);
-      }
-      problems.add(subject, "contains no certificate. Use PEM with -----BEGIN CERTIFICATE-----");
-    } catch (CertificateException | IllegalArgumentException unreadable) {
-      problems.add(subject, "contains a damaged certificate. Copy the whole PEM file again");
+    Bundle chain = caBundle(subject, pem, problems);
+    if (chain.skipped().isEmpty()) {
+      return chain.certificates();
     }
+    problems.add(subject, DAMAGED);
     return List.of();
   }
 
   /**
-   * Parses an unencrypted PKCS#8 private key. If the PEM text has no such key, adds a problem about
-   * the setting named {@code subject}, and returns empty.
+   * Parses a list of CAs, and skips those that Java can't parse. Go accepts more, such as a CA
+   * without a subject. Adds a problem if none remains, because no CAs would mean the public ones.
+   */
+  public static Bundle caBundle(String subject, String pem, Problems problems) {
+    List<byte[]> blocks;
+    try {
+      blocks = blocks("CERTIFICATE", pem);
+    } catch (IllegalArgumentException notBase64) {
+      problems.add(subject, DAMAGED);
+      return Bundle.EMPTY;
+    }
+    List<X509Certificate> certificates = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
+    for (int i = 0; i < blocks.size(); i++) {
+      try {
+        certificates.add(
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(blocks.get(i))));
+      } catch (CertificateException unreadable) {
+        String reason =
+            Printable.line(String.valueOf(Failures.chain(unreadable).getLast().getMessage()));
+        skipped.add("certificate %d of %d (%s)".formatted(i + 1, blocks.size(), reason));
+      }
+    }
+    if (certificates.isEmpty()) {
+      problems.add(
+          subject,
+          skipped.isEmpty()
+              ? "contains no certificate. Use PEM with -----BEGIN CERTIFICATE-----"
+              : "contains no certificate that Java can parse: %s. %s"
+                  .formatted(Problems.firstOf(skipped, ", "), ConnectionHelp.SEE_TABLE));
+      return Bundle.EMPTY;
+    }
+    return new Bundle(
+        List.copyOf(certificates), skipped.stream().map(one -> one + " in " + subject).toList());
+  }
+
+  /**
+   * Parses an unencrypted private key in PKCS#8, PKCS#1 or SEC 1. If the PEM text has no such key,
+   * adds a problem about the setting named {@code subject}, and returns empty.
    */
   public static Optional<PrivateKey> privateKey(String subject, Secret pem, Problems problems) {
     Optional<PrivateKey> key = Optional.empty();
     try {
       key =
-          blocks("PRIVATE KEY", pem.value()).stream()
-              .flatMap(der -> KEY_ALGORITHMS.stream().flatMap(name -> key(name, der).stream()))
-              .findFirst();
+          blocks("(?:RSA |EC )?PRIVATE KEY", pem.value()).stream().flatMap(Pem::keysIn).findFirst();
     } catch (IllegalArgumentException notBase64) {
       // The key stays empty, so the check below reports the problem.
     }
     if (key.isEmpty()) {
       problems.add(
           subject,
-          "isn't an unencrypted PKCS#8 key (-----BEGIN PRIVATE KEY-----). Convert it with: openssl pkcs8 -topk8 -nocrypt -in key.pem -out key8.pem");
+          "isn't an unencrypted RSA, EC or Ed25519 private key in PEM. If it is encrypted, convert it with: openssl pkcs8 -topk8 -nocrypt -in key.pem -out key8.pem");
     }
     return key;
+  }
+
+  /** Tries each form, whatever the block's label says, as Go does. */
+  private static Stream<PrivateKey> keysIn(byte[] der) {
+    return Stream.concat(Stream.of(der, Pkcs8.ofRsa(der)), Pkcs8.ofEc(der).stream())
+        .flatMap(pkcs8 -> KEY_ALGORITHMS.stream().flatMap(name -> key(name, pkcs8).stream()));
   }
 
   public static String encode(X509Certificate certificate) {

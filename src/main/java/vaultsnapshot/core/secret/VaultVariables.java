@@ -7,16 +7,19 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.SecretLookalikes;
+import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
@@ -29,6 +32,26 @@ import vaultsnapshot.core.text.TextDecoder;
  */
 public final class VaultVariables {
   private static final String NO_TOKEN = "none";
+
+  /** For each PEM value of a secret, its variables in the order of precedence of Vault's client. */
+  private static final List<Map.Entry<String, List<String>>> PEM_VARIABLES =
+      List.of(
+          Map.entry("ca_cert", List.of("VAULT_CACERT", "VAULT_CACERT_BYTES", "VAULT_CAPATH")),
+          Map.entry("client_cert", List.of("VAULT_CLIENT_CERT", "VAULT_CLIENT_CERT_BYTES")),
+          Map.entry("client_key", List.of("VAULT_CLIENT_KEY", "VAULT_CLIENT_KEY_BYTES")));
+
+  /** The other variables that affect how {@code vault} and {@code bao} connect. */
+  private static final List<String> IGNORED =
+      List.of(
+          "VAULT_SKIP_VERIFY",
+          "SSL_CERT_FILE",
+          "SSL_CERT_DIR",
+          "VAULT_AGENT_ADDR",
+          "VAULT_SRV_LOOKUP",
+          "VAULT_CLIENT_TIMEOUT",
+          "VAULT_MAX_RETRIES",
+          "VAULT_RATE_LIMIT",
+          "VAULT_DISABLE_REDIRECTS");
 
   private VaultVariables() {}
 
@@ -92,35 +115,56 @@ public final class VaultVariables {
   /** Reads the connection settings, without the token. */
   public static VaultSettings settings(Environment environment) {
     ClusterSecret secret = read(environment, NO_TOKEN);
-    return secret.settings(VaultAddressParser.read(environment), ProxySettings.read(environment));
+    List<URI> addresses = VaultAddressParser.read(environment);
+    return secret.settings(addresses, ProxySettings.readForCli(environment, addresses));
   }
 
   private static ClusterSecret read(Environment environment, String token) {
-    Optional<String> caFileText = readPem(environment, "VAULT_CACERT");
-    Optional<String> cas =
-        caFileText.or(
-            () -> environment.text("VAULT_CAPATH").flatMap(all -> readPemFolder(environment, all)));
-    JsonObject secret =
+    Map<String, String> sources = new HashMap<>();
+    List<String> ignored = new ArrayList<>(setAmong(environment, IGNORED));
+    JsonObject json =
         Json.of(
             "token", token,
-            "ca_cert", cas,
-            "client_cert", readPem(environment, "VAULT_CLIENT_CERT"),
-            "client_key", readPem(environment, "VAULT_CLIENT_KEY"),
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
+    for (Map.Entry<String, List<String>> key : PEM_VARIABLES) {
+      List<String> set = setAmong(environment, key.getValue());
+      if (!set.isEmpty()) {
+        sources.put(key.getKey(), set.getFirst());
+        readPem(environment, set.getFirst()).ifPresent(pem -> json.addProperty(key.getKey(), pem));
+        ignored.addAll(set.subList(1, set.size()));
+      }
+    }
+    UnaryOperator<String> naming =
+        key ->
+            environment
+                .problems()
+                .nameOf(sources.getOrDefault(key, "VAULT_" + key.toUpperCase(Locale.ROOT)));
+    ClusterSecret secret = ClusterSecret.read(json.toString(), naming, environment.problems());
     // An empty file is no error yet, because the JVM's CAs may verify the server.
     Optional<String> emptyFile =
-        caFileText.filter(String::isBlank).flatMap(_ -> environment.text("VAULT_CACERT"));
-    return ClusterSecret.read(secret.toString(), VaultVariables::variableOf, environment.problems())
-        .withEmptyCaFile(emptyFile);
+        Json.text(json, "ca_cert")
+            .filter(String::isBlank)
+            .flatMap(_ -> environment.text("VAULT_CACERT"));
+    return secret.with(
+        new UnusedSettings(
+            secret.unused().skippedCas(),
+            emptyFile,
+            ignored.stream().map(environment.problems()::nameOf).toList()));
   }
 
-  private static String variableOf(String key) {
-    return key.equals("ca_cert") ? "VAULT_CACERT" : "VAULT_" + key.toUpperCase(Locale.ROOT);
+  private static List<String> setAmong(Environment environment, List<String> variables) {
+    return variables.stream().filter(name -> environment.text(name).isPresent()).toList();
   }
 
   private static Optional<String> readPem(Environment environment, String variable) {
-    return environment.text(variable).flatMap(file -> readPem(environment, variable, file));
+    String value = environment.text(variable).orElseThrow();
+    if (variable.endsWith("_BYTES")) {
+      return Optional.of(value);
+    }
+    return variable.equals("VAULT_CAPATH")
+        ? readPemFolder(environment, value)
+        : readPem(environment, variable, value);
   }
 
   private static Optional<String> readPem(Environment environment, String variable, String file) {

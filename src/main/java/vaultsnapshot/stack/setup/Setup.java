@@ -150,7 +150,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             vault.addresses(),
             vault.proxy(),
             secret.caCertificates(),
-            secret.emptyCaFile(),
+            secret.unused(),
             vault.tlsServerName(),
             vault.allowedHosts(),
             vault.clientCertificate(),

@@ -37,6 +37,7 @@ import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.LocalAws;
@@ -122,6 +123,18 @@ final class SetupIT {
                 + "\"",
             "\"AlarmEmail=ops@example.com\"",
             "\nregion = \"eu-central-1\"");
+  }
+
+  @Test
+  void caThatJavaCantParseIsNamedAndLeftOut() throws IOException {
+    Files.writeString(
+        folder.resolve("ca.pem"), SharedCertificates.CA_WITHOUT_SUBJECT + cluster.ca().pem());
+
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+
+    assertThat(cli.err()).contains("Java can't parse them: certificate 1 of 2");
+    assertThat(storedSecret(stack).get("ca_cert").getAsString())
+        .isEqualToIgnoringWhitespace(cluster.ca().pem());
   }
 
   @Test

@@ -3,6 +3,7 @@ package vaultsnapshot.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,37 @@ final class ProxySettingsTest {
         .asString()
         .startsWith("HTTPS_PROXY isn't an HTTP proxy")
         .doesNotContain("canary");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://127.0.0.1:8200, http://proxy:3128, true",
+    "http://127.0.0.1:8200, socks5://proxy, true",
+    "http://127.0.0.1:8200, socks5://127.0.0.1:1080, false",
+    "https://127.0.0.1:8200, http://proxy:3128, false"
+  })
+  void httpThroughARemoteProxyIsRefused(URI address, String proxy, boolean isRefused) {
+    ProxySettings.readForCli(
+        new Environment(Map.of("VAULT_PROXY_ADDR", proxy), problems), List.of(address));
+
+    assertThat(problems.found()).hasSize(isRefused ? 1 : 0);
+  }
+
+  @Test
+  void noProxyAppliesToSocks() {
+    Map<String, String> variables = Map.of("HTTPS_PROXY", "socks5://bastion", "NO_PROXY", "near");
+    ProxySettings settings =
+        ProxySettings.readForCli(new Environment(variables, problems), List.of());
+
+    assertThat(settings.proxyFor(URI.create("https://near"))).isEmpty();
+    assertThat(settings.proxyFor(URI.create("https://far")))
+        .contains(URI.create("socks5://bastion:1080"));
+  }
+
+  @Test
+  void awsAndTheFunctionIgnoreVaultsProxyVariables() {
+    assertThat(read(Map.of("VAULT_PROXY_ADDR", "proxy:1", "VAULT_HTTP_PROXY", "proxy:1")))
+        .isEqualTo(ProxySettings.NONE);
   }
 
   private ProxySettings read(Map<String, String> variables) {

@@ -154,7 +154,7 @@ final class ClusterSecretTest {
         "{'token':'canary','VAULT_TOKEN':'canary2'} | VAULT_TOKEN is set twice",
         "{'method':'canary'} | method must be token, approle",
         "{'token':'t','ca_cert':'canary'} | ca_cert contains no certificate",
-        "{'client_cert':'canary','client_key':'canary'} | client_key isn't an unencrypted PKCS#8",
+        "{'client_cert':'canary','client_key':'canary'} | client_key isn't an unencrypted RSA",
         "{'token':'t','allowed_hosts':'canary/'} | allowed_hosts must be a list of hosts",
         "{'token':'t','tls_server_name':'canary!'} | tls_server_name must be a host name",
         "{'role':'r','sts_region':'canary'} | sts_region must be a Region"

@@ -3,14 +3,19 @@ package vaultsnapshot.core.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class PemTest {
   private final Problems problems = new Problems();
@@ -50,6 +55,53 @@ final class PemTest {
     String pem = new HeldCertificate.Builder().build().certificatePem();
     assertThat(Pem.certificates("ca_cert", pem.substring(0, 300) + "\n" + pem, problems)).isEmpty();
     assertThat(problems.found()).singleElement().asString().contains("damaged certificate");
+  }
+
+  @Test
+  void onlyACaBundleSkipsACertificate() {
+    String pem = SharedCertificates.CA_WITHOUT_SUBJECT + SharedCertificates.CA.pem();
+
+    Pem.Bundle bundle = Pem.caBundle("ca_cert", pem, problems);
+
+    assertThat(bundle.certificates()).containsExactly(SharedCertificates.CA.certificate());
+    assertThat(bundle.skipped()).singleElement().asString().startsWith("certificate 1 of 2");
+    assertThat(problems.found()).isEmpty();
+    assertThat(Pem.certificates("client_cert", pem, problems)).isEmpty();
+    assertThat(problems.found()).hasSize(1);
+  }
+
+  @Test
+  void damagedKeyIsReadOrRefusedWithoutAnException() {
+    HeldCertificate rsa = new HeldCertificate.Builder().rsa2048().build();
+    assertThat(
+            Pem.privateKey("key", new Secret(rsa.privateKeyPkcs1Pem()), problems)
+                .orElseThrow()
+                .getEncoded())
+        .isEqualTo(rsa.keyPair().getPrivate().getEncoded());
+    byte[] pkcs1 =
+        Base64.getMimeDecoder().decode(rsa.privateKeyPkcs1Pem().replaceAll("-----.*", ""));
+    byte[] sec1 =
+        HexFormat.of().parseHex("30310201010420" + "11".repeat(32) + "a00a06082a8648ce3d030107");
+    assertThat(Pem.privateKey("key", pemOf(sec1), problems)).isPresent();
+    Random random = Seed.random();
+
+    for (int i = 0; i < 1_000; i++) {
+      byte[] whole = i % 2 == 0 ? pkcs1 : sec1;
+      byte[] damaged =
+          Arrays.copyOf(
+              whole, random.nextBoolean() ? whole.length : 1 + random.nextInt(whole.length));
+      damaged[random.nextInt(Math.min(damaged.length, sec1.length))] = (byte) random.nextInt();
+      Problems found = new Problems();
+
+      assertThat(Pem.privateKey("key", pemOf(damaged), found).isPresent())
+          .isEqualTo(found.found().isEmpty());
+    }
+  }
+
+  private static Secret pemOf(byte[] der) {
+    return new Secret(
+        "-----BEGIN EC PRIVATE KEY-----%s-----END EC PRIVATE KEY-----"
+            .formatted(Base64.getEncoder().encodeToString(der)));
   }
 
   // c2VjcmV0 is "secret" in base64.

@@ -36,7 +36,7 @@ final class ElectionWaitTest {
 
     assertThatThrownBy(() -> choose(stopped, node.address()))
         .hasMessageContaining("quorum-lost.md")
-        .hasMessageNotContaining("firewalls");
+        .hasMessageNotContaining("network.md");
 
     assertThat(waited).hasSeconds(30);
     assertThat(notes).isOne();

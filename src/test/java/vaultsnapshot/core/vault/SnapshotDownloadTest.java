@@ -148,7 +148,7 @@ final class SnapshotDownloadTest {
     node.answer(SNAPSHOT, noAnswer());
     assertThatThrownBy(this::download)
         .is(TEMPORARY)
-        .hasMessageContainingAll("no response within", "Check the load on the node");
+        .hasMessageContainingAll("no response within", "network.md");
   }
 
   @Test

@@ -15,6 +15,7 @@ import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
 import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.Login;
@@ -46,7 +47,7 @@ public final class TestVaultClient implements AutoCloseable {
         addresses,
         ProxySettings.NONE,
         cas,
-        Optional.empty(),
+        UnusedSettings.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),
@@ -60,7 +61,7 @@ public final class TestVaultClient implements AutoCloseable {
         List.of(addresses),
         ProxySettings.NONE,
         List.of(SharedCertificates.CA.certificate()),
-        Optional.empty(),
+        UnusedSettings.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),
@@ -103,7 +104,7 @@ public final class TestVaultClient implements AutoCloseable {
         settings.addresses(),
         settings.proxy(),
         settings.caCertificates(),
-        settings.emptyCaFile(),
+        settings.unused(),
         tlsServerName,
         allowedHosts,
         clientCertificate,

@@ -18,5 +18,20 @@ public final class SharedCertificates {
   /** Trusts only {@link #CA}. */
   public static final TrustManager TRUST = CA.trustManager();
 
+  /** A CA that Go accepts, and Java can't parse. */
+  public static final String CA_WITHOUT_SUBJECT =
+      """
+      -----BEGIN CERTIFICATE-----
+      MIIBVjCB/aADAgECAhROlASK7siyHXgaVBc70oxYAbH7SjAKBggqhkjOPQQDAjAA
+      MCAXDTI3MDEwMTIwNDM0MVoYDzIxMjYxMjA4MjA0MzQxWjAAMFkwEwYHKoZIzj0C
+      AQYIKoZIzj0DAQcDQgAEcbvAqHPHMpHcMGMoljqzgOQif8sdeP12jbktcCfwfzUI
+      HlTgbjHKkiJzBUZD2lVM3vhLWAsOO7PZ5wPRet9EZaNTMFEwHQYDVR0OBBYEFC8t
+      zJDgVSjQbXl5cfuxT5nN87CTMB8GA1UdIwQYMBaAFC8tzJDgVSjQbXl5cfuxT5nN
+      87CTMA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDSAAwRQIgIqjXI8f6KCC5
+      bTeHTKGQmNTVJtFA9fNRJautPeFwmWECIQCCFrhl/gIbeTtNm7Rl2tWV+uHQjG4m
+      DKxPaGZ4SqOxkQ==
+      -----END CERTIFICATE-----
+      """;
+
   private SharedCertificates() {}
 }

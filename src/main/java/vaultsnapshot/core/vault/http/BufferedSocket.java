@@ -4,17 +4,56 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.config.ProxySettings;
 
 /**
  * A socket with a buffered input stream. Without the buffer, Java's TLS makes two system calls for
- * each TLS record, which holds at most 16 KB.
+ * each TLS record, which holds at most 16 KB. It reaches an unresolved address through the SOCKS
+ * proxy.
  */
 final class BufferedSocket extends Socket {
   private @Nullable InputStream buffered;
   private final AtomicLong received = new AtomicLong();
+
+  private final ProxySettings proxy;
+
+  BufferedSocket(ProxySettings proxy) {
+    this.proxy = proxy;
+  }
+
+  @Override
+  public void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
+    if (!(proxy.isSocks()
+        && endpoint instanceof InetSocketAddress target
+        && target.isUnresolved())) {
+      super.connect(endpoint, timeoutMillis);
+      return;
+    }
+    URI via = proxy.proxy().orElseThrow();
+    connectToProxy(via, timeoutMillis);
+    int readTimeout = getSoTimeout();
+    setSoTimeout(timeoutMillis);
+    new SocksHandshake(super.getInputStream(), getOutputStream())
+        .connect(target, proxy.credentials());
+    setSoTimeout(readTimeout);
+  }
+
+  private void connectToProxy(URI via, int timeoutMillis) throws IOException {
+    try {
+      super.connect(new InetSocketAddress(via.getHost(), via.getPort()), timeoutMillis);
+    } catch (ConnectException | SocketTimeoutException failure) {
+      // The HTTP client's message would name only the target.
+      throw new ConnectException("the proxy can't be reached: " + failure.getMessage());
+    }
+  }
 
   /** Returns the number of bytes that were read from the network. */
   long received() {

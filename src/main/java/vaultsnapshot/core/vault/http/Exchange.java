@@ -8,8 +8,15 @@ final class Exchange extends HttpUriRequestBase {
   /** Volatile, because a worker thread sends the request. */
   private volatile boolean mayHaveArrived;
 
-  Exchange(String method, URI target) {
-    super(method, target);
+  private final URI address;
+
+  Exchange(URI address, VaultRequest request) {
+    super(request.operation().method(), URI.create(address + request.path()));
+    this.address = address;
+  }
+
+  URI address() {
+    return address;
   }
 
   boolean mayHaveArrived() {

@@ -4,12 +4,14 @@ import com.google.gson.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,7 @@ import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.pool.PoolReusePolicy;
@@ -42,6 +45,7 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.ProxyRoutes;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.vault.http.ConnectionErrorMapper.Contact;
 
 /**
  * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
@@ -84,6 +88,7 @@ public final class HttpTransport implements Closeable {
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> responded = new ConcurrentHashMap<>();
 
+  private final Set<URI> askedForCertificate = ConcurrentHashMap.newKeySet();
   private final Set<URI> postponed = ConcurrentHashMap.newKeySet();
   private final Set<URI> vaultAddresses = ConcurrentHashMap.newKeySet();
 
@@ -101,7 +106,7 @@ public final class HttpTransport implements Closeable {
     this.connections =
         new BufferedConnections()
             .setDnsResolver(new RotatingResolver())
-            .setTlsSocketStrategy(TlsSockets.of(settings))
+            .setTlsSocketStrategy(TlsSockets.of(settings, askedForCertificate::add))
             .setConnPoolPolicy(PoolReusePolicy.LIFO)
             .setMaxConnPerRoute(CONNECTIONS_PER_ADDRESS)
             .setMaxConnTotal(CONNECTIONS)
@@ -131,8 +136,7 @@ public final class HttpTransport implements Closeable {
 
   /** Creates the HTTP request, which the caller can send and abort. */
   Exchange prepare(URI address, VaultRequest request) {
-    URI target = URI.create(address + request.path());
-    Exchange http = new Exchange(request.operation().method(), target);
+    Exchange http = new Exchange(address, request);
     http.setConfig(config(request));
     settings.headers().byName().forEach((name, value) -> http.addHeader(name, value.value()));
     http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
@@ -205,8 +209,16 @@ public final class HttpTransport implements Closeable {
     postponed.add(address);
   }
 
-  boolean hasResponded(URI address) {
-    return responded.getOrDefault(address, false);
+  Contact contactWith(URI address) {
+    if (responded.getOrDefault(address, false)) {
+      return Contact.RESPONDED;
+    }
+    return hasAskedForCertificate(address) ? Contact.ASKED_FOR_CERTIFICATE : Contact.NONE;
+  }
+
+  /** Returns whether the server has asked for a client certificate in a TLS handshake. */
+  public boolean hasAskedForCertificate(URI address) {
+    return askedForCertificate.contains(address);
   }
 
   public int parallelism() {
@@ -263,12 +275,12 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Builds a pool whose connections use a {@link BufferedSocket}. */
-  private static final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
+  private final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
     @Override
     protected HttpClientConnectionOperator createConnectionOperator(
         @Nullable SchemePortResolver ports, DnsResolver names, TlsSocketStrategy tls) {
       return new DefaultHttpClientConnectionOperator(
-          _ -> new BufferedSocket(),
+          _ -> new BufferedSocket(settings.proxy()),
           ports,
           names,
           scheme -> scheme.equalsIgnoreCase("https") ? tls : null);
@@ -285,6 +297,18 @@ public final class HttpTransport implements Closeable {
       InetAddress[] addresses = super.resolve(host);
       Collections.rotate(Arrays.asList(addresses), -firstIpAddress.get());
       return addresses;
+    }
+
+    /** Leaves a name to the SOCKS proxy, which may be the only one that can resolve it. */
+    @Override
+    public List<InetSocketAddress> resolve(String host, int port) throws UnknownHostException {
+      if (settings.proxy().isSocks()) {
+        URI address = URI.create(new HttpHost("https", host, port).toURI());
+        if (settings.proxy().proxyFor(address).isPresent()) {
+          return List.of(InetSocketAddress.createUnresolved(host, port));
+        }
+      }
+      return super.resolve(host, port);
     }
   }
 }

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
@@ -32,6 +34,8 @@ public record OpenResponse(
    * for a request, and so for a secret. Most responses are small.
    */
   private static final int MAX_BODY_MIB = 32;
+
+  private static final Pattern ORIGIN = Pattern.compile("https?://[\\w.:\\[\\]-]{1,260}(?=/|$)");
 
   public int status() {
     return response.getCode();
@@ -62,7 +66,12 @@ public record OpenResponse(
       }
       VaultResponse whole =
           new VaultResponse(
-              request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
+              request,
+              address,
+              status(),
+              retryAfter(),
+              server(),
+              new String(text, StandardCharsets.UTF_8));
       if (!vaultAddresses.contains(address) && whole.looksLikeVault()) {
         vaultAddresses.add(address);
       }
@@ -79,7 +88,27 @@ public record OpenResponse(
    * @param answer a description of the response, such as "a web page"
    */
   public VaultException notFromVault(String answer) {
-    return request.operation().notFromVault(address, answer, vaultAddresses.contains(address));
+    return request
+        .operation()
+        .notFromVault(address, answer + server(), vaultAddresses.contains(address));
+  }
+
+  /** Returns the exception for a redirect that isn't a standby's. */
+  VaultException foreignRedirect() {
+    // Show only the scheme, host and port, because the rest can contain a session's secrets.
+    Matcher origin = ORIGIN.matcher(header("Location").orElse(""));
+    String target = origin.lookingAt() ? " to " + request.redact(origin.group()) : "";
+    return notFromVault("a redirect with status " + status() + target);
+  }
+
+  /**
+   * Returns a text such as ", sent by nginx", if the Server header names a gateway. Vault has none.
+   */
+  private String server() {
+    return header("Server")
+        .filter(name -> name.matches("[\\w./() -]{1,40}"))
+        .map(name -> ", sent by " + request.redact(name))
+        .orElse("");
   }
 
   /**

@@ -203,7 +203,10 @@ public record RequestSender(
       if (pin.isPresent() && result.response().status() == 307) {
         throw ActiveNodePin.lostAt(address).withOutcome(Outcome.REFUSED);
       }
-      address = redirectTarget(result.response(), visited);
+      address =
+          result.response().status() == 308
+              ? movedTo(result.response(), visited)
+              : redirectTarget(result.response(), visited);
       if (skipped.test(address)) {
         throw deadEnd(request.operation().at(address) + "no connection", first);
       }
@@ -243,7 +246,9 @@ public record RequestSender(
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
     Result<T> result = exchange(address, request, http, reader);
-    if (result.value().isEmpty()) {
+    if (result.value().isEmpty() && result.response().status() != 307) {
+      throw result.response().foreignRedirect();
+    } else if (result.value().isEmpty()) {
       // Only Vault's own redirect proves that no node has processed the upload.
       requireLeaderIn(result.response());
     }
@@ -264,8 +269,9 @@ public record RequestSender(
       VaultException explained =
           failure instanceof VaultException known
               ? known
-              : ConnectionErrorMapper.explain(
-                  settings(), address, request, failure, transport.hasResponded(address));
+              : new ConnectionErrorMapper(
+                      settings(), address, request.operation(), transport.contactWith(address))
+                  .explain(failure);
       throw http.mayHaveArrived() ? explained : explained.withOutcome(Outcome.NOT_SENT);
     }
   }
@@ -281,6 +287,23 @@ public record RequestSender(
       response.close();
       throw failure;
     }
+  }
+
+  /**
+   * Returns the target of a 308, if that is a new trusted address. Vault never sends this status,
+   * so the advice about leaders and api_addr doesn't apply.
+   */
+  private URI movedTo(OpenResponse redirect, List<URI> visited) throws VaultException {
+    URI target;
+    try {
+      target = redirectTarget(redirect, visited);
+    } catch (VaultException unusable) {
+      throw redirect.foreignRedirect();
+    }
+    if (visited.contains(target)) {
+      throw redirect.foreignRedirect();
+    }
+    return target;
   }
 
   private URI redirectTarget(OpenResponse response, List<URI> visited) throws VaultException {
@@ -320,8 +343,7 @@ public record RequestSender(
     // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
     // query, because a login page's URL can end with that path too, as a parameter.
     if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
-      throw redirect.notFromVault(
-          "a redirect with status %s, probably to a login page".formatted(redirect.status()));
+      throw redirect.foreignRedirect();
     }
     return leader;
   }

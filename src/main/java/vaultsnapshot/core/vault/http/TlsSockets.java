@@ -3,12 +3,14 @@ package vaultsnapshot.core.vault.http;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -17,6 +19,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509KeyManager;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
@@ -44,7 +47,12 @@ public final class TlsSockets {
     }
   }
 
-  static TlsSocketStrategy of(VaultSettings settings) {
+  /**
+   * Returns the strategy for a client's connections.
+   *
+   * @param onCertificateRequest receives the address of a server that asks for a client certificate
+   */
+  static TlsSocketStrategy of(VaultSettings settings, Consumer<URI> onCertificateRequest) {
     SSLContext context = context(settings.caCertificates(), settings.clientCertificate());
     TlsSocketStrategy checkedByJvm =
         new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
@@ -57,9 +65,11 @@ public final class TlsSockets {
       // The JVM sends this name as SNI and compares it with the server's certificate.
       String name = settings.tlsServerName().orElse(host);
       long fromProxy = ((BufferedSocket) socket).received();
+      URI address = ((Exchange) http.getAttribute(RequestExecutor.EXCHANGE)).address();
+      TlsSocketStrategy strategy = name.contains("_") ? checkedByClient : checkedByJvm;
       try {
-        return (name.contains("_") ? checkedByClient : checkedByJvm)
-            .upgrade(socket, name, port, attachment, http);
+        return ScopedValue.where(ClientKeys.ON_REQUEST, () -> onCertificateRequest.accept(address))
+            .call(() -> strategy.upgrade(socket, name, port, attachment, http));
       } catch (SSLException | SocketException failure) {
         Throwable root = Failures.chain(failure).getLast();
         if ((root instanceof EOFException || root instanceof SocketException)
@@ -80,7 +90,7 @@ public final class TlsSockets {
       TrustManager verifier =
           (cas.isEmpty() ? trustManagers((KeyStore) null) : trustManagers(cas))[0];
       context.init(
-          clientCertificate.isPresent() ? keyManagers(clientCertificate.get()) : null,
+          new KeyManager[] {new ClientKeys(keyManager(clientCertificate))},
           new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
           null);
       return context;
@@ -89,15 +99,17 @@ public final class TlsSockets {
     }
   }
 
-  private static KeyManager[] keyManagers(ClientCertificate clientCertificate)
+  private static X509KeyManager keyManager(Optional<ClientCertificate> client)
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
-    Certificate[] chain = clientCertificate.chain().toArray(Certificate[]::new);
-    store.setKeyEntry("client", clientCertificate.key(), NO_PASSWORD, chain);
+    if (client.isPresent()) {
+      Certificate[] chain = client.get().chain().toArray(Certificate[]::new);
+      store.setKeyEntry("client", client.get().key(), NO_PASSWORD, chain);
+    }
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, NO_PASSWORD);
-    return factory.getKeyManagers();
+    return (X509KeyManager) factory.getKeyManagers()[0];
   }
 
   private static TrustManager[] trustManagers(List<X509Certificate> cas)

@@ -87,6 +87,9 @@ public record TrustedHosts(VaultSettings settings) {
   /** Returns whether {@code target} may receive tokens and passwords. */
   public boolean contains(URI target) {
     URI address = normalized(target);
+    if (settings.proxy().exposes(address)) {
+      return false;
+    }
     if (!address.getRawPath().isEmpty() || !locate(target).contains(target)) {
       return settings.addresses().contains(address);
     }

@@ -1,6 +1,8 @@
 package vaultsnapshot.core.vault.http;
 
+import java.net.URI;
 import java.util.List;
+import vaultsnapshot.core.errors.ConnectionHelp;
 
 /** Provides the advice that is appended to the error messages of failed Vault requests. */
 public final class VaultErrorHints {
@@ -12,22 +14,11 @@ public final class VaultErrorHints {
   public static final String TUNNEL =
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
-  /**
-   * The advice for a response that isn't Vault's, from an address at which Vault has never
-   * responded.
-   */
-  static final String ADDRESS =
-      "Check the host, port and path in VAULT_ADDR, and that any gateway in front of Vault forwards this request. If the gateway requires authentication, set its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
+  /** The response of Go's TLS listeners to a request without TLS. */
+  static final String PLAIN_REQUEST = "Client sent an HTTP request to an HTTPS server";
 
-  /**
-   * The advice for a response that isn't Vault's, from an address at which Vault has responded
-   * before.
-   */
-  static final String GATEWAY =
-      "Vault responded to earlier requests at this address, so a gateway in front of it replaced Vault's response or rejected this request. Turn off the gateway's custom error pages for Vault, and check its limits on paths, methods and requests. If the gateway requires authentication, check its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
-
-  /** The placeholder for an error response without any messages. */
-  static final String NO_MESSAGE = "no error message from Vault";
+  private static final String BODY_LIMIT =
+      "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
 
   /**
    * The command that creates a periodic orphan token for the backup function. Such a token stays
@@ -61,7 +52,6 @@ public final class VaultErrorHints {
 
   private static final List<Hint> BY_ERROR =
       List.of(
-          new Hint("HTTP request to an HTTPS server", "Use https:// in VAULT_ADDR"),
           new Hint("invalid token", INVALID_TOKEN),
           new Hint(
               "unavailable in namespaces",
@@ -108,9 +98,6 @@ public final class VaultErrorHints {
     if (operation == VaultOperation.JOIN && (status == 400 || status == 500)) {
       return "The new node didn't join. Check its log. The new node must be able to reach the leader, and must have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
     }
-    if (status == 504 && operation.transfersSnapshot()) {
-      return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
-    }
     // A 403 or 404 from sys/health means that the request reached Vault at a wrong path, because
     // that endpoint exists on every server and needs no token.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
@@ -125,17 +112,33 @@ public final class VaultErrorHints {
               + (operation.path().contains("/raft/")
                   ? ". This endpoint requires Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)"
                   : "");
-      case 413 ->
-          "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
+      case 413 -> BODY_LIMIT;
       case 429 ->
-          errors.equals(NO_MESSAGE)
-              ? "A gateway in front of Vault rejected the request. Raise the gateway's rate limit. With 'recover' and 'undo', a lower --parallelism may be enough"
-              : "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
+          "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 500 -> "Check the node's log";
-      case 502, 504 -> "The load balancer found no healthy node. Check its targets";
+      case 502, 504 -> ConnectionHelp.SEE_TABLE;
       case 503 ->
           "The cluster has no leader, or this node can't reach the leader or is overloaded. Check sys/health of every node";
       default -> "";
+    };
+  }
+
+  /** Returns advice on an error that doesn't come from Vault's API. */
+  static String ofGateway(VaultOperation operation, URI address, int status, String body) {
+    if (body.contains(PLAIN_REQUEST)) {
+      return address.getScheme().equals("http")
+          ? "Use https:// in VAULT_ADDR"
+          : "The request left here with TLS, so a proxy forwards it without TLS. Configure that proxy to use https:// for Vault";
+    }
+    return switch (status) {
+      case 413 -> BODY_LIMIT;
+      case 429 ->
+          "Raise the gateway's rate limit. With 'recover' and 'undo', a lower --parallelism may be enough";
+      case 504, 524 ->
+          operation.transfersSnapshot()
+              ? "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly"
+              : ConnectionHelp.SEE_TABLE;
+      default -> ConnectionHelp.SEE_TABLE;
     };
   }
 

@@ -3,6 +3,7 @@ package vaultsnapshot.core.vault.http;
 import java.net.URI;
 import java.time.Duration;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.ConnectionHelp;
 
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
@@ -122,11 +123,12 @@ public enum VaultOperation {
    */
   VaultException notFromVault(URI address, String answer, boolean leadsToVault) {
     return new VaultException(
-        "%sthe response (%s) doesn't come from Vault. %s"
+        "%sthe response (%s) doesn't come from Vault%s. %s"
             .formatted(
                 at(address),
                 answer,
-                leadsToVault ? VaultErrorHints.GATEWAY : VaultErrorHints.ADDRESS));
+                leadsToVault ? ", although earlier responses at this address did" : "",
+                ConnectionHelp.SEE_TABLE));
   }
 
   /**
@@ -136,7 +138,6 @@ public enum VaultOperation {
    */
   public VaultException missing(URI address, String data) {
     return new VaultException(
-        "%sthe response has no %s. Check that the address and port point to Vault's API, and that a gateway isn't responding instead"
-            .formatted(at(address), data));
+        "%sthe response has no %s. %s".formatted(at(address), data, ConnectionHelp.SEE_TABLE));
   }
 }

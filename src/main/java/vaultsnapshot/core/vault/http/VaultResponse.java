@@ -15,11 +15,21 @@ import vaultsnapshot.core.vault.http.VaultException.Outcome;
  *
  * @param address the node that responded, after redirects
  * @param retryAfter the delay in the Retry-After header; zero if there is no such header
+ * @param sentBy a text such as ", sent by nginx" if the Server header names a gateway, or else
+ *     empty
  */
 public record VaultResponse(
-    VaultRequest request, URI address, int status, Duration retryAfter, String body) {
+    VaultRequest request,
+    URI address,
+    int status,
+    Duration retryAfter,
+    String sentBy,
+    String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
-  private static final Set<Integer> TEMPORARY = Set.of(500, 502, 503, 504);
+
+  /** Includes the statuses with which Cloudflare reports that it can't reach its origin. */
+  private static final Set<Integer> TEMPORARY =
+      Set.of(500, 502, 503, 504, 520, 521, 522, 523, 524, 530);
 
   /** The statuses with which a gateway asks for a login, or rejects an unknown path. */
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
@@ -37,7 +47,8 @@ public record VaultResponse(
     if ((isPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
       throw request
           .operation()
-          .notFromVault(address, isPage ? "a web page" : "status " + status, leadsToVault);
+          .notFromVault(
+              address, (isPage ? "a web page" : "status " + status) + sentBy, leadsToVault);
     }
     return this;
   }
@@ -78,11 +89,22 @@ public record VaultResponse(
 
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
+    if (isForeignError()) {
+      return failure(VaultErrorHints.ofGateway(request.operation(), address, status, body));
+    }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
     String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
     return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
+  }
+
+  /** Returns whether this is an error, but neither one of Vault's nor a node's health status. */
+  private boolean isForeignError() {
+    return status >= 400
+        && !hasErrors()
+        && !isNotFound()
+        && json().filter(json -> json.has("initialized")).isEmpty();
   }
 
   public VaultException failure(String hint) {
@@ -186,10 +208,13 @@ public record VaultResponse(
             .map(error -> request.redact(inOneLine(request.redact(error))))
             .filter(error -> !error.isEmpty())
             .collect(Collectors.joining("; "));
+    if (errors.isEmpty() && body.contains(VaultErrorHints.PLAIN_REQUEST)) {
+      return "'" + VaultErrorHints.PLAIN_REQUEST + "'";
+    }
     if (errors.isEmpty()) {
-      return body.contains("HTTP request to an HTTPS server")
-          ? "'Client sent an HTTP request to an HTTPS server'"
-          : VaultErrorHints.NO_MESSAGE;
+      return isForeignError()
+          ? "an error that doesn't come from Vault" + sentBy
+          : "no error message from Vault";
     }
     return "'%s'"
         .formatted(

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.ConnectionHelp;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.CertificateProblems;
@@ -59,7 +60,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       }
       Optional<String> ofCertificate =
           login instanceof Login.Cert && response.body().contains("certificate")
-              ? CertificateProblems.ofClient(sender.settings())
+              ? findCertificateProblem(response.address())
               : Optional.empty();
       if (ofCertificate.isPresent()) {
         throw response.failure(ofCertificate.get());
@@ -79,6 +80,14 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
               .formatted(VaultOperation.LOGIN.at(response.address())));
     }
     return new VaultToken(new Secret(token), kind(auth));
+  }
+
+  private Optional<String> findCertificateProblem(URI address) {
+    return sender.transport().hasAskedForCertificate(address)
+        ? CertificateProblems.ofClient(sender.settings())
+        : Optional.of(
+            "The server didn't ask for a client certificate, so none was sent. "
+                + ConnectionHelp.SEE_TABLE);
   }
 
   private static String advice(Login login, Attempt attempt, VaultResponse response) {

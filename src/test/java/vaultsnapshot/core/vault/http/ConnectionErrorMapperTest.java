@@ -14,20 +14,20 @@ import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.core.errors.ConnectionHelp;
 import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.core.vault.http.ConnectionErrorMapper.Contact;
 
 final class ConnectionErrorMapperTest {
-  @Test
-  void closedConnectionWithoutTlsIsExplained() {
-    URI address = URI.create("http://127.0.0.1:8200");
-    assertThat(
-            ConnectionErrorMapper.explain(
-                TestVaultClient.settings(address),
-                address,
-                VaultRequest.of(VaultOperation.JOIN),
-                new SocketException("Connection reset"),
-                /* hasResponded= */ false))
-        .hasMessageContaining("set VAULT_ADDR to its https:// address");
+  @ParameterizedTest
+  @EnumSource
+  void closedConnectionSuggestsAClientCertificateOnlyIfTheServerAskedForOne(Contact contact) {
+    String message =
+        explain(VaultOperation.JOIN, new SocketException("Connection reset"), contact).getMessage();
+
+    assertThat(message.contains("client_cert")).isEqualTo(contact == Contact.ASKED_FOR_CERTIFICATE);
   }
 
   @Test
@@ -35,35 +35,28 @@ final class ConnectionErrorMapperTest {
     IOException failure =
         new SSLHandshakeException(
             "Could not derive key", new NoSuchAlgorithmException("Unsupported algorithm: Generic"));
-    assertThat(explain(VaultOperation.HEALTH, failure, /* hasResponded= */ false))
+    assertThat(explain(VaultOperation.HEALTH, failure, Contact.NONE))
         .hasMessageContaining("Unsupported algorithm: Generic")
         .hasMessageNotContaining("certificate");
   }
 
   @Test
   void timeoutNamesAuditDevicesOnlyIfTheAddressHasResponded() {
-    assertThat(
-            explain(VaultOperation.LOGIN, new SocketTimeoutException(), /* hasResponded= */ true))
+    assertThat(explain(VaultOperation.LOGIN, new SocketTimeoutException(), Contact.RESPONDED))
         .hasMessageContaining("audit devices");
-    assertThat(
-            explain(VaultOperation.LOGIN, new SocketTimeoutException(), /* hasResponded= */ false))
-        .hasMessageEndingWith("no response within 20 s");
+    assertThat(explain(VaultOperation.LOGIN, new SocketTimeoutException(), Contact.NONE))
+        .hasMessageEndingWith("no response within 20 s. " + ConnectionHelp.SEE_TABLE);
   }
 
   private static VaultException explain(
-      VaultOperation operation, IOException failure, boolean hasResponded) {
+      VaultOperation operation, IOException failure, Contact contact) {
     URI address = URI.create("https://vault:8200");
-    return ConnectionErrorMapper.explain(
-        TestVaultClient.settings(address),
-        address,
-        VaultRequest.of(operation),
-        failure,
-        hasResponded);
+    return new ConnectionErrorMapper(TestVaultClient.settings(address), address, operation, contact)
+        .explain(failure);
   }
 
   @Test
   void receivedDataIsNotReported() {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
     List<IOException> failures =
         List.of(
             new ClientProtocolException("Invalid header: hvs.echoed"),
@@ -71,14 +64,7 @@ final class ConnectionErrorMapperTest {
 
     for (IOException failure : failures) {
       StringWriter trace = new StringWriter();
-      URI address = URI.create("https://vault:8200");
-      ConnectionErrorMapper.explain(
-              TestVaultClient.settings(address),
-              address,
-              request,
-              failure,
-              /* hasResponded= */ false)
-          .printStackTrace(new PrintWriter(trace));
+      explain(VaultOperation.HEALTH, failure, Contact.NONE).printStackTrace(new PrintWriter(trace));
 
       assertThat(trace.toString())
           .contains("the response isn't valid HTTP")

@@ -63,7 +63,7 @@ final class GatewayTest {
         .allSatisfy(call ->
             assertThatThrownBy(call)
                 .is(PERMANENT)
-                .hasMessageContainingAll("doesn't come from Vault", "VAULT_HEADERS")
+                .hasMessageContainingAll("doesn't come from Vault", "network.md")
                 .hasMessageNotContaining("canary"));
   }
 
@@ -73,12 +73,11 @@ final class GatewayTest {
     gateway.answer("/vault" + DATA, page, FOUND, page, text(429, "Slow down"));
     DataApi api = api("/vault");
 
-    assertThatThrownBy(() -> api.read("secret/db")).hasMessageContaining("host, port and path");
+    assertThatThrownBy(() -> api.read("secret/db")).hasMessageNotContaining("earlier responses");
     assertThat(api.read("secret/db")).isPresent();
     assertThatThrownBy(() -> api.read("secret/db"))
         .is(PERMANENT)
-        .hasMessageContaining("the gateway's custom error pages")
-        .hasMessageNotContaining("host, port and path");
+        .hasMessageContaining("earlier responses at this address did");
     assertThatThrownBy(() -> api.read("secret/db"))
         .hasMessageContaining("the gateway's rate limit");
   }
@@ -88,7 +87,7 @@ final class GatewayTest {
     gateway.answer("/vault" + DATA, redirect(307, at("/login?state=canary&next=/vault" + DATA)));
     assertThatThrownBy(() -> api("/vault").read("secret/db"))
         .is(PERMANENT)
-        .hasMessageContainingAll("probably to a login page", "VAULT_HEADERS")
+        .hasMessageContainingAll("a redirect with status 307 to " + gateway.address() + ")")
         .hasMessageNotContaining("canary");
   }
 

@@ -25,11 +25,38 @@ final class VaultErrorHintsTest {
         "JOIN|500|no|must be able to reach the leader",
         "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
         "SNAPSHOT|500|no|Check the node",
-        "SNAPSHOT|504|no|Increase the timeout of the load balancer",
-        "HEALTH|504|no|found no healthy node"
+        "HEALTH|504|no|network.md"
       })
   void errorGetsHint(VaultOperation operation, int status, String errors, String hint) {
     assertThat(VaultErrorHints.of(operation, status, errors)).contains(hint);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SNAPSHOT, 504, Increase the timeout",
+    "SNAPSHOT, 524, Increase the timeout",
+    "HEALTH, 502, network.md",
+    "HEALTH, 520, network.md",
+    "LOGIN, 521, network.md",
+    "LOGIN, 522, network.md",
+    "LOGIN, 523, network.md",
+    "SNAPSHOT, 530, network.md"
+  })
+  void gatewaysErrorIsTransient(VaultOperation operation, int status, String hint) {
+    URI address = URI.create("https://vault:8200");
+    VaultException failure =
+        new VaultResponse(
+                VaultRequest.of(operation),
+                address,
+                status,
+                Duration.ZERO,
+                ", sent by cloudflare",
+                "<html>")
+            .failure();
+
+    assertThat(failure.canRetry()).isTrue();
+    assertThat(failure)
+        .hasMessageContainingAll("doesn't come from Vault, sent by cloudflare", hint);
   }
 
   @Test
@@ -37,7 +64,8 @@ final class VaultErrorHintsTest {
     URI address = URI.create("http://127.0.0.1:8200");
     String body = "Client sent an HTTP request to an HTTPS server.";
     VaultResponse response =
-        new VaultResponse(VaultRequest.of(VaultOperation.JOIN), address, 400, Duration.ZERO, body);
+        new VaultResponse(
+            VaultRequest.of(VaultOperation.JOIN), address, 400, Duration.ZERO, "", body);
     assertThat(response.failure())
         .hasMessageEndingWith("an HTTPS server'. Use https:// in VAULT_ADDR");
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.RefusingPort;
 
 final class TransitSealTest {
   private static final String DECRYPT = "/seal/v1/transit/decrypt/key";
@@ -21,6 +22,24 @@ final class TransitSealTest {
   private final FakeVault server =
       FakeVault.startWithoutTls()
           .answer(DECRYPT, FakeVault.json(200, "{\"data\":{\"plaintext\":\"YQ==\"}}"));
+
+  @Test
+  void proxyOfTheClusterIsNotUsed() throws IOException {
+    try (RefusingPort proxy = new RefusingPort()) {
+      Map<String, String> variables =
+          Map.of(
+              "VAULT_PROXY_ADDR",
+              "http://" + proxy.address().getAuthority(),
+              "VAULT_TRANSIT_SEAL_ADDR",
+              server.address() + "/seal",
+              "VAULT_TRANSIT_SEAL_TOKEN",
+              "token",
+              "VAULT_TRANSIT_SEAL_KEY_NAME",
+              "key");
+
+      assertThat(new TransitSeal(variables, _ -> {}).decrypt(MESSAGE, new byte[0])).isPresent();
+    }
+  }
 
   @Test
   void serverGetsItsOwnHeadersAndNeverThoseOfTheCluster() throws IOException {

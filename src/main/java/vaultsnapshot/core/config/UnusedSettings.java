@@ -1,0 +1,42 @@
+package vaultsnapshot.core.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * What the user has configured for connections to Vault, but has no effect. That may explain why
+ * {@code vault} connects, and this client doesn't.
+ *
+ * @param skippedCas a description of each CA certificate that Java can't parse
+ * @param emptyCaFile the file in VAULT_CACERT if it is empty
+ * @param variables the names of the environment variables that are set, but ignored
+ */
+public record UnusedSettings(
+    List<String> skippedCas, Optional<String> emptyCaFile, List<String> variables) {
+  public static final UnusedSettings NONE =
+      new UnusedSettings(List.of(), Optional.empty(), List.of());
+
+  /** Returns sentences, without their periods, for the error of a failed connection. */
+  public List<String> describe() {
+    List<String> sentences = new ArrayList<>();
+    describeSkippedCas().ifPresent(sentences::add);
+    emptyCaFile.ifPresent(
+        file -> sentences.add("VAULT_CACERT is '%s', which is an empty file".formatted(file)));
+    if (!variables.isEmpty()) {
+      sentences.add(
+          "These variables are set, but vault-snapshot ignores them: "
+              + String.join(", ", variables));
+    }
+    return sentences;
+  }
+
+  public Optional<String> describeSkippedCas() {
+    return skippedCas.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "These CAs were skipped, because Java can't parse them: "
+                + Problems.firstOf(skippedCas, ", "));
+  }
+}
