@@ -98,6 +98,7 @@ final class ArchitectureTest {
           "recovery.access",
           "recovery.inspect.diff",
           "recovery.inspect.usage",
+          "recovery.history",
           "recovery.foreign",
           "recovery.cluster",
           "recovery.snapshot.edit",

@@ -46,6 +46,7 @@ import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.HistoryChoice;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.cli.undo.UndoCommand;
@@ -68,7 +69,8 @@ import vaultsnapshot.core.secret.VaultVariables;
       "  vault-snapshot recover secret/app/db",
       "",
       "The bucket is taken from ./samconfig.toml, --cluster, or SNAPSHOT_BUCKET and",
-      "CLUSTER_NAME. Vault connections use the same settings as the 'vault' CLI.",
+      "CLUSTER_NAME. For the backups of another tool, add --history LOCATION.",
+      "Vault connections use the same settings as the 'vault' CLI.",
       "Variables: AWS_REGION, AWS_PROFILE, VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT,",
       "VAULT_TLS_SERVER_NAME, VAULT_HEADERS, VAULT_CLIENT_CERT and _KEY (also with",
       "BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING, NO_COLOR.",
@@ -125,7 +127,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     boolean printsJson = JsonOutput.isRequested(List.of(arguments), () -> commandLine(arguments));
     CommandContext hiding = (printsJson ? context.with(json.stream()) : context).hiding(secrets);
     CommandLine root = new Commands(hiding, json::fail).commandLine(arguments);
-    int exitCode = root.execute(protectCommandOfOpen(root, arguments));
+    int exitCode;
+    try (HistoryChoice _ = context.history()) {
+      exitCode = root.execute(protectCommandOfOpen(root, arguments));
+    }
     if (printsJson) {
       context.out().print(json.text(exitCode, secrets));
     }
@@ -255,6 +260,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
       if (!command.getCommandName().equals("setup")) {
         command.addMixin("cluster", context.cluster());
       }
+      String name = command.getCommandSpec().qualifiedName().split(" ", -1)[1];
+      if (HistoryChoice.COMMANDS.contains(name) || name.equals("inspect")) {
+        command.addMixin("history", context.history());
+      }
       command.addMixin("aws", aws);
     }
     command.getSubcommands().values().forEach(subcommand -> addAwsOptions(subcommand, aws));
@@ -280,6 +289,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     context.aws().checkClock(context.clock(), context::warn);
     try {
       aws.applyTo(context.aws());
+      context.history().apply(context, arguments.originalArgs());
       if (cluster.isPresent()
           && STORE_BACKUPS.contains(command.getCommandName())
           && !command.isUsageHelpRequested()) {

@@ -475,7 +475,9 @@ final class CommandLineIT {
 
     Result listed = cli.run("list");
     assertThat(listed.out()).as(listed.err()).contains(OF_PROD);
-    assertThat(listed.err()).contains("'" + address + foreign + "'", address + "raft.snap");
+    assertThat(listed.err())
+        .contains(
+            "list --history '" + address + "vault backup/'", "list --history " + address + "\n");
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();
   }

@@ -2,11 +2,15 @@ package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.core.tasks.ParallelCalls;
 
 final class InheritedOptionsTest {
   /** These are never suggested, or only without inherited options. */
@@ -36,5 +40,24 @@ final class InheritedOptionsTest {
     return command.getSubcommands().isEmpty()
         ? command.getCommandSpec().findOption(option) != null
         : command.getSubcommands().values().stream().allMatch(inner -> has(inner, option));
+  }
+
+  @Test
+  void onlyCommandsThatHaveHistoryInheritIt() {
+    CommandRenderer renderer =
+        new CommandRenderer(
+            "vs",
+            "",
+            Map.of(),
+            false,
+            "",
+            " --history /a/",
+            ParallelCalls.DEFAULT_THREADS,
+            Optional.empty());
+
+    assertThat(HelpTest.commands().getSubcommands().values())
+        .allSatisfy(command ->
+            assertThat(renderer.inline(command.getCommandName()).contains("--history"))
+                .isEqualTo(has(command, "--history")));
   }
 }

@@ -26,7 +26,7 @@ import vaultsnapshot.support.servers.LocalCluster;
 final class RestoreTestIT {
   @AutoClose private final StandInStack stack = new StandInStack(Map.of());
   private final Policies policies =
-      StatusIT.policyOfPage("docs/operate/restore-test.md", "Test restores", stack);
+      StatusIT.policyOfPage("docs/operate/restore-test.md", "Permissions", stack);
   @AutoClose private final GuardedCommands job = new GuardedCommands(policies);
   @AutoClose private final GuardedCommands admin = new GuardedCommands(Policies.allBut());
 

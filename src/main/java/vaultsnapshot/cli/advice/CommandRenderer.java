@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.HistoryChoice;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -28,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.IdentityPath;
  *     namespace
  * @param sharedOptions the options, such as {@code --cluster} and {@code --profile}, that a
  *     suggested command needs to find the same S3 bucket
+ * @param history the running command's {@code --history} with a leading space, or empty
  * @param parallelism the running command's {@code --parallelism}, which is passed on because the
  *     user may have lowered it to stay within a rate limit quota
  */
@@ -37,6 +39,7 @@ public record CommandRenderer(
     Map<String, String> addresses,
     boolean namesTarget,
     String sharedOptions,
+    String history,
     int parallelism,
     Optional<Path> spareKey) {
   private static final int MAX_HISTORY_PATHS = 5;
@@ -80,6 +83,7 @@ public record CommandRenderer(
         addresses,
         /* namesTarget= */ false,
         context.sharedOptions(),
+        context.history().typedOption(),
         parallelism,
         spareKey);
   }
@@ -97,6 +101,7 @@ public record CommandRenderer(
         Map.of(),
         /* namesTarget= */ false,
         "",
+        "",
         ParallelCalls.DEFAULT_THREADS,
         Optional.empty());
   }
@@ -109,6 +114,7 @@ public record CommandRenderer(
         addresses,
         /* namesTarget= */ true,
         sharedOptions,
+        history,
         parallelism,
         spareKey);
   }
@@ -122,13 +128,27 @@ public record CommandRenderer(
         (addresses.isEmpty() ? Stream.of("VAULT_ADDR") : addresses.keySet().stream())
             .collect(Collectors.toMap(name -> name, _ -> address.toString()));
     return new CommandRenderer(
-        program, namespace, others, /* namesTarget= */ true, sharedOptions, parallelism, spareKey);
+        program,
+        namespace,
+        others,
+        /* namesTarget= */ true,
+        sharedOptions,
+        history,
+        parallelism,
+        spareKey);
   }
 
   /** Returns a renderer for commands whose paths start at the root namespace. */
   public CommandRenderer inRootNamespace() {
     return new CommandRenderer(
-        program, "", addresses, /* namesTarget= */ true, sharedOptions, parallelism, spareKey);
+        program,
+        "",
+        addresses,
+        /* namesTarget= */ true,
+        sharedOptions,
+        history,
+        parallelism,
+        spareKey);
   }
 
   /**
@@ -166,11 +186,12 @@ public record CommandRenderer(
     if (parallelism != ParallelCalls.DEFAULT_THREADS && inherited.contains(Inherited.PARALLELISM)) {
       words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
     }
-    return "%s%s %s%s"
+    return "%s%s %s%s%s"
         .formatted(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
+            HistoryChoice.COMMANDS.contains(arguments.getFirst()) ? history : "",
             inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
   }
 

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.FolderHistory;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
@@ -36,7 +37,11 @@ import vaultsnapshot.core.text.Amounts;
     description =
         "'verified' means that the snapshot passed verification during the backup, and"
             + " that no damage has been found since. To check it again now, run 'verify'.",
-    footer = {"  vault-snapshot list", "  vault-snapshot list --since 7d --cluster production"})
+    footer = {
+      "  vault-snapshot list",
+      "  vault-snapshot list --since 7d --cluster production",
+      "  vault-snapshot list --history s3://acme-backups/vault/"
+    })
 public final class ListCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -74,6 +79,11 @@ public final class ListCommand implements Callable<Integer> {
     if (limit < 1) {
       throw new InvalidInputException("--limit must be 1 or more, but is " + limit);
     }
+    Optional<FolderHistory> folder = FolderHistory.of(context);
+    if (folder.isPresent()) {
+      new HistoryListing(context, folder.get()).print(since, from, limit, json);
+      return ExitCode.SUCCESS;
+    }
     try (CatalogConnection store = CatalogConnection.open(context)) {
       Optional<SnapshotName> first =
           from.isPresent()
@@ -87,7 +97,8 @@ public final class ListCommand implements Callable<Integer> {
       Optional<List<String>> deleted =
           Task.unlessRefused(new EarlyDeletions(store.catalog())::find);
       context.printData(json ? page.toJson(deleted).strip() : text(page));
-      String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
+      String note =
+          page.total() == 0 ? store.notFound(context) : store.describeBucket(context, false);
       note.lines().forEach(context::note);
       reportEarlyDeletions(deleted.orElse(List.of()));
       return ExitCode.SUCCESS;

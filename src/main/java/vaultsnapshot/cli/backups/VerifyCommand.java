@@ -9,12 +9,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -25,16 +27,19 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
 import vaultsnapshot.core.catalog.VerificationReport;
+import vaultsnapshot.core.catalog.VerificationReport.Dated;
 import vaultsnapshot.core.catalog.VerificationReport.SnapshotResult;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
@@ -46,8 +51,8 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     mixinStandardHelpOptions = true,
     header = "Verify the integrity of snapshots.",
     footer = {
-      "  vault-snapshot verify newest",
       "  vault-snapshot verify --since 7d",
+      "  vault-snapshot verify --history s3://acme-backups/vault/ --max-age 26h",
       "  vault-snapshot verify backup.snap --decrypt"
     },
     description =
@@ -84,6 +89,8 @@ public final class VerifyCommand implements Callable<Integer> {
           "Test decryption as if the KMS key were lost. Requires --decrypt, the recovery keys, and an earlier run of 'spare-key'.")
   private boolean withoutKms;
 
+  @Mixin private final MaxAgeOption maxAge = new MaxAgeOption();
+
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
   public VerifyCommand(CommandContext context) {
@@ -103,11 +110,7 @@ public final class VerifyCommand implements Callable<Integer> {
     if (withoutKms || spareKey.file().isPresent()) {
       throw new InvalidInputException("--without-kms and --spare-key need --decrypt");
     }
-    boolean hasNoReceipt =
-        SnapshotFile.find(chosen.value()).isPresent()
-            || CatalogConnection.foreignKey(chosen.value()).isPresent();
-    VerificationReport report =
-        new VerificationReport(hasNoReceipt ? List.of(print(verifyAlone())) : verifyStored());
+    VerificationReport report = new VerificationReport(verifySelected());
     if (json) {
       context.printData(report.toJson().strip());
     } else {
@@ -116,17 +119,39 @@ public final class VerifyCommand implements Callable<Integer> {
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
+  private List<Dated> verifySelected() throws IOException, InterruptedException {
+    boolean hasHistory = context.history().address().isPresent();
+    if (hasHistory && (all || since.isPresent())) {
+      return verifyHistory();
+    }
+    boolean hasNoReceipt =
+        hasHistory
+            || SnapshotFile.find(chosen.value()).isPresent()
+            || CatalogConnection.foreignKey(chosen.value()).isPresent();
+    return hasNoReceipt ? List.of(verifyAlone()) : verifyStored();
+  }
+
   /**
    * Prints whether all snapshots passed. This goes to standard error, because scripts expect
    * standard output to have only the result of each snapshot.
    */
   private void printVerdict(VerificationReport report) {
     String all = Amounts.count(report.snapshots().size(), "snapshot");
+    List<SnapshotResult> bad =
+        report.snapshots().stream()
+            .map(Dated::result)
+            .filter(one -> !one.problems().isEmpty())
+            .toList();
     if (report.passed()) {
       context.note("Passed: %s, complete and undamaged.".formatted(all));
+    } else if (bad.isEmpty()) {
+      context.fail(
+          "Failed: %s complete and undamaged, but not recent enough for --max-age.".formatted(all));
+    } else if (context.history().address().isPresent()) {
+      context.fail(
+          "Failed: %d of %s. Don't restore a snapshot that is marked BAD."
+              .formatted(bad.size(), all));
     } else {
-      List<SnapshotResult> bad =
-          report.snapshots().stream().filter(one -> !one.problems().isEmpty()).toList();
       String advice =
           bad.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)
               ? "Before you restore a snapshot that was moved, check that its old prefix belongs to the right cluster."
@@ -135,7 +160,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private SnapshotResult verifyAlone() throws IOException, InterruptedException {
+  private Dated verifyAlone() throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.find(context, chosen.value())) {
       try {
         SnapshotSelector.requirePlain(context, selected);
@@ -144,18 +169,61 @@ public final class VerifyCommand implements Callable<Integer> {
         // so throw its explanation instead of marking it BAD. Only --json lists it as failed,
         // because scripts need a report.
         if (json) {
-          return failed(selected, otherFile);
+          return report(failed(selected, otherFile), Optional.empty(), true);
         }
         throw otherFile;
       }
-      try {
-        VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
-        return new SnapshotResult(
-            selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
-      } catch (DamagedArchiveException damaged) {
-        return failed(selected, damaged);
-      }
+      return report(verify(selected), selected.takenAt(), true);
     }
+  }
+
+  private List<Dated> verifyHistory() throws IOException, InterruptedException {
+    try (SnapshotHistory history = SnapshotHistory.open(context)) {
+      if (history.get(0).isEmpty()) {
+        throw new ExplainedException(history.notFound(context));
+      }
+      List<SnapshotHistory.Entry> entries = history.since(since.orElse(Instant.MIN));
+      if (entries.isEmpty()) {
+        throw new ExplainedException(
+            "No snapshot was taken since %s. The newest is from %s."
+                .formatted(since.orElseThrow(), history.get(0).orElseThrow().time()));
+      }
+      List<Dated> findings = new ArrayList<>();
+      for (SnapshotHistory.Entry entry : entries) {
+        Optional<String> unreadable = history.whyNotReadable(entry);
+        SnapshotResult result =
+            unreadable.isPresent()
+                ? new SnapshotResult(
+                    entry.location(),
+                    entry.sizeBytes(),
+                    Optional.empty(),
+                    List.of(unreadable.get()))
+                : verify(history.select(entry));
+        findings.add(report(result, history.takenAt(entry), findings.isEmpty()));
+      }
+      return findings;
+    }
+  }
+
+  private SnapshotResult verify(SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    try {
+      VerifiedSnapshot content =
+          selected.read(
+              context,
+              "Verifying",
+              stored -> OuterGzip.verify(stored, () -> noteOuterGzip(selected)));
+      return new SnapshotResult(
+          selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
+    } catch (DamagedArchiveException damaged) {
+      return failed(selected, damaged);
+    }
+  }
+
+  private void noteOuterGzip(SelectedSnapshot selected) {
+    context.note(
+        "%s has a second gzip layer. This CLI reads it as it is, but Vault's own restore command needs it unpacked with gunzip first."
+            .formatted(Printable.line(selected.location())));
   }
 
   private static SnapshotResult failed(SelectedSnapshot selected, DamagedArchiveException failure) {
@@ -164,15 +232,24 @@ public final class VerifyCommand implements Callable<Integer> {
         selected.location(), selected.sizeBytes(), Optional.empty(), problems);
   }
 
-  private List<SnapshotResult> verifyStored() throws IOException, InterruptedException {
+  private List<Dated> verifyStored() throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.openFor(context, chosen.value())) {
-      List<SnapshotResult> findings = new ArrayList<>();
+      List<Dated> findings = new ArrayList<>();
       List<SnapshotName> selected = select(store);
       for (SnapshotName name : findDeleted(store, selected)) {
-        findings.add(print(new SnapshotResult(name.key(), 0, Optional.empty(), List.of(DELETED))));
+        findings.add(
+            report(
+                new SnapshotResult(name.key(), 0, Optional.empty(), List.of(DELETED)),
+                Optional.empty(),
+                false));
       }
       for (SnapshotName name : selected) {
-        findings.add(print(verify(store, name)));
+        SnapshotInBucket stored = SnapshotInBucket.select(store, name.key());
+        findings.add(
+            report(
+                verify(store, name, stored.version()),
+                stored.takenAt(),
+                name.equals(selected.getFirst())));
       }
       return findings;
     }
@@ -182,6 +259,7 @@ public final class VerifyCommand implements Callable<Integer> {
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value())) {
       SealedSnapshot sealed = file.read();
+      maxAge.require(context, () -> Optional.of(file.takenAt(sealed)));
       boolean isKeyDoubtful = SealKeyChange.warn(context, file.location(), sealed.seal());
       try (OpenSnapshot opened =
           withoutKms ? unsealer.unsealWithSpareKey(sealed) : unsealer.unseal(sealed)) {
@@ -202,7 +280,7 @@ public final class VerifyCommand implements Callable<Integer> {
     List<ListedSnapshot> listed =
         store.catalog().since(since.orElse(Instant.MIN), store.catalog().list());
     if (listed.isEmpty()) {
-      throw new ExplainedException(store.notFound());
+      throw new ExplainedException(store.notFound(context));
     }
     return listed.stream().map(ListedSnapshot::name).toList();
   }
@@ -225,9 +303,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 && (several || !name.beforeRestore()));
   }
 
-  private SnapshotResult verify(CatalogConnection store, SnapshotName name)
+  private SnapshotResult verify(CatalogConnection store, SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
-    BucketObject version = SnapshotInBucket.select(store, name.key()).version();
     try (ProgressLine progress = new ProgressLine(context)) {
       return new StoredSnapshotCheck(
               store.catalog().until(Deadlines.transfer()),
@@ -237,9 +314,18 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private SnapshotResult print(SnapshotResult finding) {
+  /**
+   * Prints a snapshot's result, and returns it with its time.
+   *
+   * @param isNewest whether this is the newest of the checked snapshots, to which --max-age applies
+   */
+  private Dated report(SnapshotResult result, Optional<Instant> time, boolean isNewest) {
+    Dated finding =
+        new Dated(result, time, isNewest ? maxAge.findProblem(context, time) : Optional.empty());
     if (!json) {
-      context.print((finding.problems().isEmpty() ? "good  " : "BAD   ") + finding.key());
+      String intact = finding.ageProblem().isPresent() ? "OLD   " : "good  ";
+      context.print(
+          (result.problems().isEmpty() ? intact : "BAD   ") + Printable.line(result.key()));
       finding.problems().forEach(problem -> context.print("      " + problem));
     }
     return finding;

@@ -51,7 +51,8 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
   private static boolean hasOwnFolder(CommandContext context, TargetCluster cluster)
       throws InterruptedException {
     Environment environment = context.environment();
-    if (environment.text("SNAPSHOT_BUCKET").isEmpty()
+    if (context.history().address().isPresent()
+        || environment.text("SNAPSHOT_BUCKET").isEmpty()
         || environment.text("CLUSTER_NAME").isEmpty()) {
       return false;
     }
@@ -67,7 +68,10 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
   public String location() {
     return folder
         .map(storage -> storage.location(storage.keyPrefix()))
-        .orElse("a file in the working directory");
+        .orElse(
+            isInHistory(context)
+                ? "a file in " + context.shortPath(stateDirectory(context))
+                : "a file in the working directory");
   }
 
   /**
@@ -97,9 +101,48 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
     }
   }
 
-  /** Creates an empty file for a backup in the working directory. */
+  /**
+   * Creates an empty file for a backup in the working directory, unless that is part of the
+   * history, into which the CLI never writes.
+   */
   public static Path createFile(CommandContext context) throws IOException {
-    return createFile(context.workingDirectory(), context.clock().instant());
+    Path folder =
+        isInHistory(context)
+            ? Files.createDirectories(
+                stateDirectory(context),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+            : context.workingDirectory();
+    return createFile(folder, context.clock().instant());
+  }
+
+  private static boolean isInHistory(CommandContext context) {
+    return context
+        .history()
+        .address()
+        .filter(address -> !address.isInS3())
+        .filter(address ->
+            realPath(context.workingDirectory()).startsWith(realPath(Path.of(address.folder()))))
+        .isPresent();
+  }
+
+  private static Path realPath(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException missing) {
+      return path;
+    }
+  }
+
+  /**
+   * Returns the directory for the files that the CLI keeps between runs. The XDG specification says
+   * to ignore a relative path.
+   */
+  public static Path stateDirectory(CommandContext context) {
+    String state = context.variables().getOrDefault("XDG_STATE_HOME", "");
+    return context
+        .file(state.startsWith("/") ? state : "~/.local/state")
+        .resolve("vault-snapshot")
+        .toAbsolutePath();
   }
 
   static Path createFile(Path folder, Instant now) throws IOException {

@@ -26,6 +26,7 @@ import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
+import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
@@ -146,6 +147,9 @@ public final class DiffCommand implements Callable<Integer> {
               : withCluster(from.orElseThrow(), unsealer);
       new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
           .printChanges(interval, from.orElseThrow());
+      if (interval.diff().items().isEmpty() && SnapshotSelector.isByTime(from.orElseThrow())) {
+        OtherSnapshots.hint(context);
+      }
       return interval.diff().unreadable().isEmpty() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
     }
   }
@@ -290,6 +294,9 @@ public final class DiffCommand implements Callable<Integer> {
     }
     new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
         .printHistory(intervals, leftOut);
+    if (intervals.stream().allMatch(interval -> interval.diff().items().isEmpty())) {
+      OtherSnapshots.hint(context);
+    }
     return exitCode;
   }
 
@@ -302,8 +309,9 @@ public final class DiffCommand implements Callable<Integer> {
   private List<Entry> newestFirst(SnapshotHistory history, Instant start, List<Entry> leftOut)
       throws IOException, InterruptedException {
     if (history.get(0).isEmpty()) {
-      throw new ExplainedException(history.notFound());
+      throw new ExplainedException(history.notFound(context));
     }
+    history.requireOneCluster(0);
     List<Entry> chosen = new ArrayList<>();
     for (int position = 0; history.get(position).isPresent(); position++) {
       Entry entry = history.get(position).orElseThrow();
@@ -325,8 +333,11 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (chosen.size() < 2) {
       throw new ExplainedException(
-          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s"
-              .formatted(start, CommandRenderer.of(context).inline("diff", "newest")));
+          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s%s"
+              .formatted(
+                  start,
+                  CommandRenderer.of(context).inline("diff", "newest"),
+                  OtherSnapshots.find(context).map("\n"::concat).orElse("")));
     }
     return chosen;
   }

@@ -71,8 +71,9 @@ public record KvCommand(CommandContext context) {
       noteOtherNamespaces(opened, prefix);
       if (isEmpty) {
         throw new ExplainedException(
-            "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot."
-                .formatted(folder.isEmpty() ? "" : " at " + folder));
+            "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
+                .formatted(
+                    folder.isEmpty() ? "" : " at " + folder, snapshot.hintAtOthers(context)));
       }
     }
     return ExitCode.SUCCESS;
@@ -170,11 +171,12 @@ public record KvCommand(CommandContext context) {
       try {
         secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       } catch (MissingFromSnapshotException missing) {
-        throw TypedPaths.advice(opened, context.namespace(), path)
-            .map(advice ->
-                new MissingFromSnapshotException(
-                    "%s isn't in this snapshot. %s".formatted(Printable.line(path), advice)))
-            .orElse(missing);
+        String message =
+            TypedPaths.advice(opened, context.namespace(), path)
+                .map(advice ->
+                    "%s isn't in this snapshot. %s".formatted(Printable.line(path), advice))
+                .orElse(missing.getMessage());
+        throw new ExplainedException(message + snapshot.hintAtOthers(context), missing);
       }
       if (secret.isDeleted()) {
         context.note(

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.cluster.WarningTexts;
+import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.DamageWarning;
@@ -81,8 +82,10 @@ public final class OpenCommand implements Callable<Integer> {
   @Option(
       names = "--record",
       description =
-          "Save COMMAND's success or failure in CloudWatch, so that 'status' shows it as the latest restore test.")
+          "Save COMMAND's success or failure in CloudWatch, so that 'status' shows it as the latest restore test. With --history, only print it.")
   private boolean record;
+
+  @Mixin private final MaxAgeOption maxAge = new MaxAgeOption();
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
@@ -164,15 +167,22 @@ public final class OpenCommand implements Callable<Integer> {
   private TemporaryServer open(Optional<RestoreTestRecord> test)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.transfer();
-    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
+    try (SelectedSnapshot selected =
+        SnapshotSelector.select(
+            context,
+            argument,
+            record ? SnapshotSelector.Doubt.FAILS : SnapshotSelector.Doubt.WARNS)) {
       context.note("Snapshot: " + selected.location());
-      if (record) {
+      if (record && !maxAge.isGiven()) {
         warnIfOld(selected);
       }
       SelectedSnapshot watched = test.map(running -> running.watch(selected)).orElse(selected);
+      maxAge.require(context, selected::takenAt);
       String reported = selected.reportedVersion().orElse("");
       ServerVersion version =
-          SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion().reporting(reported);
+          SnapshotOrigin.readBeginning(selected.openArchive(deadline))
+              .newestVersion()
+              .reporting(reported);
       InstalledServer program = InstalledServer.find(path(), version);
       context.note("Server:   %s, %s".formatted(program.version(), program.program()));
       if (program.version().openBao() != version.openBao()) {

@@ -29,12 +29,17 @@ final class RestoreTestRecord {
   private static final String UNKNOWN = "unknown";
 
   private final CommandContext context;
-  private final ClusterMetrics metrics;
+
+  /**
+   * Where the result is published. Another tool's backups have no stack whose alarms would read it.
+   */
+  private final Optional<ClusterMetrics> metrics;
+
   private String location = UNKNOWN;
   private String sha256 = UNKNOWN;
   private String server = UNKNOWN;
 
-  private RestoreTestRecord(CommandContext context, ClusterMetrics metrics) {
+  private RestoreTestRecord(CommandContext context, Optional<ClusterMetrics> metrics) {
     this.context = context;
     this.metrics = metrics;
   }
@@ -45,17 +50,20 @@ final class RestoreTestRecord {
    */
   static RestoreTestRecord forSnapshot(CommandContext context, String snapshot)
       throws IOException, InterruptedException {
+    if (context.history().address().isPresent()) {
+      return new RestoreTestRecord(context, Optional.empty());
+    }
     if (SnapshotFile.find(snapshot).isPresent()
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
-          "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', or omit --record to run the test without saving its result");
+          "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, store.settings().cluster());
       Optional<AwsAccount> ofStack = context.cluster().accountOf(store.settings().bucket());
       AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell(context.aws());
       return new RestoreTestRecord(
-          context, new ClusterMetrics(account, store.settings().cluster()));
+          context, Optional.of(new ClusterMetrics(account, store.settings().cluster())));
     }
   }
 
@@ -135,10 +143,17 @@ final class RestoreTestRecord {
 
   /** Sends the result to CloudWatch, and returns whether that succeeded. */
   private boolean put(boolean passed) {
+    if (metrics.isEmpty()) {
+      context.note(
+          "The restore test %s. With --history, no metric is published, so 'status' and the alarms don't see this result."
+              .formatted(passed ? "passed" : "failed"));
+      return true;
+    }
     String result =
-        "The restore test of %s %s".formatted(metrics.cluster(), passed ? "passed" : "failed");
+        "The restore test of %s %s"
+            .formatted(metrics.get().cluster(), passed ? "passed" : "failed");
     try {
-      metrics.recordRestoreTest(passed);
+      metrics.get().recordRestoreTest(passed);
       context.note(result + ". The result was recorded in CloudWatch.");
       return true;
     } catch (ExplainedException failure) {

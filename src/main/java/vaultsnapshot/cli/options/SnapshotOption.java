@@ -3,6 +3,7 @@ package vaultsnapshot.cli.options;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -38,6 +39,15 @@ public final class SnapshotOption extends SpareKeyOption {
                 .formatted(Printable.shellWord(path)));
       }
     }
+  }
+
+  /**
+   * Returns a hint on its own line if other tools' snapshots may have what the selected one lacks.
+   */
+  public String hintAtOthers(CommandContext context) throws InterruptedException {
+    return SnapshotSelector.isByTime(argument)
+        ? OtherSnapshots.find(context).map("\n"::concat).orElse("")
+        : "";
   }
 
   public TemporarySnapshot fetch(CommandContext context) throws IOException, InterruptedException {

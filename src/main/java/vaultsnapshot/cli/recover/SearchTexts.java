@@ -89,6 +89,12 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
     }
   }
 
+  void stoppedAtLimit(int searched, Instant next) {
+    context.warn(
+        "The search stopped after %d snapshots. To go on with older ones, run the command again with --snapshot %s"
+            .formatted(searched, next));
+  }
+
   private void notInAnySnapshot(WantedPath absent) {
     String path = request.show(absent.path());
     String hint = path.matches("[^/]+/?") ? ". For an auth method, start the path with auth/." : "";

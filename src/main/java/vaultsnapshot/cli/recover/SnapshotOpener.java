@@ -109,6 +109,10 @@ final class SnapshotOpener implements AutoCloseable {
     }
   }
 
+  boolean hasUsedCurrentKeys() {
+    return hasUsedCurrentKeys;
+  }
+
   @Override
   public void close() {
     currentKeys.ifPresent(OpenSnapshot::close);

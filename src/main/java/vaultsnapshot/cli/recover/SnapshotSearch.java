@@ -15,6 +15,7 @@ import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.recover.Origin;
@@ -31,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
  */
 final class SnapshotSearch {
   private final SnapshotRecovery recovery;
-  private final SnapshotOpener opener;
+  private final OpenedSnapshot.Unsealer opener;
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
@@ -46,7 +47,7 @@ final class SnapshotSearch {
     boolean isMetBy(SnapshotPlan plan) throws IOException, InterruptedException;
   }
 
-  SnapshotSearch(SnapshotRecovery recovery, SnapshotOpener opener, OlderSnapshots older) {
+  SnapshotSearch(SnapshotRecovery recovery, OpenedSnapshot.Unsealer opener, OlderSnapshots older) {
     this.recovery = recovery;
     this.opener = opener;
     this.older = older;
@@ -156,9 +157,12 @@ final class SnapshotSearch {
   private Optional<OpenedSnapshot> open(SnapshotDownloads downloads, Entry entry)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(OpenedSnapshot.of(downloads.fetch(entry), opener::unseal));
+      return Optional.of(OpenedSnapshot.of(downloads.fetch(entry), opener));
     } catch (ExplainedException failure) {
-      recovery.context().note("Not searched: %s: %s".formatted(entry.name(), failure.getMessage()));
+      recovery
+          .context()
+          .note(
+              "Not searched: %s: %s".formatted(Printable.line(entry.name()), failure.getMessage()));
       return Optional.empty();
     }
   }

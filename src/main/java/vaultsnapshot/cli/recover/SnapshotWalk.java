@@ -28,8 +28,8 @@ import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
+import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
-import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -69,6 +69,7 @@ final class SnapshotWalk implements AutoCloseable {
   private RecoveryRequest request;
 
   private Optional<SnapshotHistory> history = Optional.empty();
+  private Optional<SameCluster> sameCluster = Optional.empty();
   private Optional<SnapshotPlan> plan = Optional.empty();
   private Optional<Outcome> outcome = Optional.empty();
   private Optional<AbsentPaths> absentPaths = Optional.empty();
@@ -76,6 +77,9 @@ final class SnapshotWalk implements AutoCloseable {
   private LaterEdits laterEdits = LaterEdits.NONE;
   private Set<String> namespaces = Set.of();
   private boolean foundKvUpgrade;
+
+  /** Whether some path had nothing to recover in any snapshot that was read. */
+  private boolean foundNothing;
 
   /** The empty plan that a question has summarized. It is shown unless a search finds another. */
   private Optional<ApprovalPrompt> postponed = Optional.empty();
@@ -126,6 +130,9 @@ final class SnapshotWalk implements AutoCloseable {
       }
       try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
         namespaces = snapshot.namespaces();
+        if (context.history().address().isPresent() && maySearch()) {
+          sameCluster = Optional.of(new SameCluster(sealed, snapshot));
+        }
         request = new TranslationOffer(recovery.access(), mode, request).ask(snapshot);
         // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
         // was saved during a search of older snapshots, they may match only in a newer one.
@@ -171,6 +178,9 @@ final class SnapshotWalk implements AutoCloseable {
       for (Remark remark : next.remarks()) {
         say(remark);
       }
+    }
+    if (foundNothing && isSelectedByTime()) {
+      OtherSnapshots.hint(context);
     }
     return next.state().isComplete();
   }
@@ -296,7 +306,8 @@ final class SnapshotWalk implements AutoCloseable {
       // snapshot now to free disk space for the search.
       seen.close();
     }
-    SnapshotSearch pass = new SnapshotSearch(recovery, opener, from(search.start()));
+    OlderSnapshots candidates = from(search.start());
+    SnapshotSearch pass = new SnapshotSearch(recovery, this::unsealSearched, candidates);
     RecoveryRequest narrowed = request.with(request.selection().with(search.paths()));
     Optional<SnapshotPlan> found =
         switch (search.reason()) {
@@ -308,11 +319,18 @@ final class SnapshotWalk implements AutoCloseable {
     if (found.isEmpty()) {
       showPostponed();
       texts.notFound(search, pass.extent());
+      foundNothing = true;
+      Optional<Entry> omitted = candidates.firstOmitted();
+      omitted.ifPresent(
+          entry -> texts.stoppedAtLimit(candidates.history().maxSearched(), entry.time()));
       List<String> upgrades = pass.kvUpgradesBefore(seen);
       upgrades.forEach(context::print);
       foundKvUpgrade |= !upgrades.isEmpty();
       int next = nextOlder(true);
-      isExhausted |= search.reason() == Reason.DECLINED && (next == 0 || search.start() <= next);
+      isExhausted |=
+          search.reason() == Reason.DECLINED
+              && omitted.isEmpty()
+              && (next == 0 || search.start() <= next);
       return new Exhausted();
     }
     try (seen) {
@@ -324,6 +342,13 @@ final class SnapshotWalk implements AutoCloseable {
       }
     }
     return planned();
+  }
+
+  private OpenSnapshot unsealSearched(SealedSnapshot sealed)
+      throws IOException, InterruptedException {
+    return sameCluster.isPresent()
+        ? sameCluster.get().unseal(sealed, opener)
+        : opener.unseal(sealed);
   }
 
   private void compareWithDeclined(SnapshotPlan seen) throws IOException, InterruptedException {
@@ -377,6 +402,12 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private void say(Remark remark) throws IOException, InterruptedException {
+    foundNothing |=
+        switch (remark.hint()) {
+          case EXPLAIN_ABSENT -> !remark.paths().isEmpty();
+          case RESULT_OF_EMPTY_PLAN, NOTHING_AT_PATHS, DAMAGE_MAY_BE_OLDER -> true;
+          default -> false;
+        };
     switch (remark.hint()) {
       case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
       case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(from(nextOlder(true)));
@@ -438,7 +469,7 @@ final class SnapshotWalk implements AutoCloseable {
    * file, S3 key or label. Older snapshots are only searched in that case.
    */
   private boolean isSelectedByTime() {
-    return SnapshotFile.find(argument).isEmpty() && SnapshotSelector.until(argument).isPresent();
+    return SnapshotSelector.isByTime(argument);
   }
 
   private boolean maySearch() {
@@ -487,6 +518,7 @@ final class SnapshotWalk implements AutoCloseable {
   @Override
   public void close() throws IOException {
     history.ifPresent(SnapshotHistory::close);
+    sameCluster.ifPresent(SameCluster::close);
     if (plan.isPresent()) {
       plan.get().close();
     }

@@ -1,6 +1,9 @@
 package vaultsnapshot.cli.restore;
 
 import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,8 +19,12 @@ import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.restore.RestoreDamage;
 import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -37,6 +44,9 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
             + " you to confirm with the cluster's host name. It then backs up the current data,"
             + " restores the snapshot, and prints the next steps.")
 public final class RestoreCommand implements Callable<Integer> {
+  /** How long an error about a missing token may wait for the status of the nodes. */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
   private final CommandContext context;
 
   @Mixin private final SnapshotArgument chosen;
@@ -123,18 +133,45 @@ public final class RestoreCommand implements Callable<Integer> {
             listAll);
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         VaultClient vault = connect(argument);
-        SelectedSnapshot snapshot = SnapshotSelector.select(context, argument);
+        SelectedSnapshot snapshot =
+            SnapshotSelector.select(context, argument, SnapshotSelector.Doubt.FAILS);
         RestorePreparation preparation =
             RestorePreparation.begin(context, arguments, unsealer, vault, snapshot)) {
       return new RestoreExecution(context, arguments, preparation.prepare()).run();
     }
   }
 
-  private VaultClient connect(String argument) throws InvalidInputException {
+  private VaultClient connect(String argument) throws InvalidInputException, InterruptedException {
     try {
       return ClusterLogin.connectWithRetries(context);
     } catch (InvalidInputException incomplete) {
+      if (isUninitialized()) {
+        throw new InvalidInputException(
+            "The node at VAULT_ADDR isn't initialized, so it has no token yet. If it should join an existing cluster, as with retry_join, don't initialize it. For a new cluster, run 'vault operator init' or 'bao operator init', unseal the node, and set VAULT_TOKEN to its root token. Then run this command again with --new-cluster");
+      }
       throw CatalogConnection.explain(context, incomplete, argument);
+    }
+  }
+
+  /**
+   * Returns whether the settings are valid apart from the token, and every address leads to a node
+   * that isn't initialized.
+   */
+  private boolean isUninitialized() throws InterruptedException {
+    Environment environment = context.environment();
+    VaultSettings settings = VaultVariables.settings(environment);
+    if (!environment.problems().found().isEmpty()) {
+      return false;
+    }
+    try (VaultClient vault = new VaultClient(settings, Instant.now().plus(STATUS_TIMEOUT))) {
+      for (URI address : vault.addresses()) {
+        if (vault.system().sealStatus(address).initialized()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (VaultException unknown) {
+      return false;
     }
   }
 

@@ -248,15 +248,16 @@ final class RestorePreparation implements AutoCloseable {
 
   private PlainRestore plain(SealServices services, boolean sealHasWorked) {
     Task<MountTableSize> mountTable =
-        () -> MountTableSize.read(snapshot.open(Deadlines.transfer()));
+        () -> MountTableSize.read(snapshot.openArchive(Deadlines.transfer()));
     Task<InputStream> upload =
         () ->
             new ProgressLine(context)
-                .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+                .follow(
+                    snapshot.openArchive(Deadlines.transfer()), "Restoring", verified.sizeBytes());
     return new PlainRestore(
         new IncomingSnapshot.Unchanged(comparison, mountTable, services, sealHasWorked),
         upload,
-        snapshot.sizeBytes(),
+        verified.sizeBytes(),
         new RewriteReport(),
         /* keepsRecoveryKeys= */ false);
   }

@@ -27,16 +27,9 @@ record RunDirectory(Path path) {
    */
   private static final long RESERVE_BYTES = 100_000_000;
 
-  /**
-   * Returns the directory that holds those of all runs. The XDG specification says to ignore a
-   * relative path.
-   */
+  /** Returns the directory that holds those of all runs. */
   static Path parent(CommandContext context) {
-    String state = context.variables().getOrDefault("XDG_STATE_HOME", "");
-    return context
-        .file(state.startsWith("/") ? state : "~/.local/state")
-        .resolve("vault-snapshot")
-        .toAbsolutePath();
+    return SafetyBackup.stateDirectory(context);
   }
 
   static RunDirectory create(CommandContext context) throws IOException {

@@ -22,7 +22,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.history.HistoryAddress;
 import vaultsnapshot.stack.AwsAccount;
 
 /** A command's connection to one cluster's snapshots in S3. Closing it closes the S3 client. */
@@ -38,8 +38,6 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
    * doesn't match a snapshot label such as 2026-11-22-upgrade.
    */
   private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}+(?!-[a-z]).*";
-
-  private static final int MAX_EXAMPLES = 3;
 
   /**
    * Connects to the bucket and cluster that the environment variables or the CloudFormation stack
@@ -72,7 +70,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         return store;
       }
       try (store) {
-        return open(context, Map.of("CLUSTER_NAME", store.findCluster(snapshot)));
+        return open(context, Map.of("CLUSTER_NAME", store.findCluster(context, snapshot)));
       }
     } catch (InvalidInputException incomplete) {
       throw explain(context, incomplete, snapshot);
@@ -150,6 +148,20 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
             "CLUSTER_NAME", cluster.orElse("")));
   }
 
+  /** Connects to a history in S3. The connection's keys are relative to the history's folder. */
+  static CatalogConnection openFolder(CommandContext context, HistoryAddress address)
+      throws InvalidInputException {
+    return open(
+        context,
+        Map.of(
+            "SNAPSHOT_BUCKET",
+            address.bucket(),
+            "SNAPSHOT_PREFIX",
+            address.prefix(),
+            "CLUSTER_NAME",
+            ""));
+  }
+
   /** Returns the S3 key in an S3 URI, if it names a snapshot that another tool stored. */
   public static Optional<String> foreignKey(String address) {
     Matcher path = ADDRESS.matcher(address);
@@ -162,7 +174,8 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     return SnapshotName.clusterOf(key.endsWith(".snap") ? key : key + ".snap");
   }
 
-  private String findCluster(String snapshot) throws IOException, InterruptedException {
+  private String findCluster(CommandContext context, String snapshot)
+      throws IOException, InterruptedException {
     Optional<String> named = clusterOf(snapshot);
     if (named.isPresent()) {
       return named.get();
@@ -173,7 +186,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
       if (overview.onlyCluster().isPresent()) {
         return overview.onlyCluster().get();
       }
-      found = describe(overview, true);
+      found = describe(context, overview, true);
       if (overview.clusters().isEmpty()) {
         found +=
             "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
@@ -208,6 +221,9 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         problems.add(
             "The bucket couldn't be taken from a stack either:", String.join(". ", search));
       }
+      problems.add(
+          "For the backups of another tool,",
+          "add --history s3://BUCKET/PREFIX/ or --history DIRECTORY.");
     }
     environment.problems().throwIfAny("Configuration error");
     return new CatalogConnection(settings, connect(context, settings));
@@ -234,25 +250,27 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
   }
 
   /** Returns the error message for when no snapshot was found. */
-  public String notFound() throws InterruptedException {
+  public String notFound(CommandContext context) throws InterruptedException {
     return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified. %s"
-        .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
+        .formatted(settings.location(settings.keyPrefix()), describeBucket(context, true));
   }
 
   /**
-   * Describes what the bucket contains, for messages: examples of other tools' snapshots, and the
-   * cluster names if {@code withClusters} is true. Returns an empty string if there is nothing to
-   * report, or the bucket can't be listed.
+   * Describes what the bucket contains, for messages: the folders with other tools' snapshots, and
+   * the cluster names if {@code withClusters} is true. Returns an empty string if there is nothing
+   * to report, or the bucket can't be listed.
    */
-  public String describeBucket(boolean withClusters) throws InterruptedException {
+  public String describeBucket(CommandContext context, boolean withClusters)
+      throws InterruptedException {
     try {
-      return describe(BucketOverview.read(catalog().bucket()), withClusters);
+      return describe(context, BucketOverview.read(catalog().bucket()), withClusters);
     } catch (BucketException limitedToOneFolder) {
-      return "";
+      return OtherSnapshots.beside(context, this).orElse("");
     }
   }
 
-  private String describe(BucketOverview overview, boolean withClusters) {
+  private String describe(CommandContext context, BucketOverview overview, boolean withClusters)
+      throws InterruptedException {
     List<String> lines = new ArrayList<>();
     if (withClusters) {
       lines.add(
@@ -261,14 +279,8 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
                   overview.complete() ? "the bucket" : "the bucket (partial list)",
                   overview.clusters().isEmpty() ? "none" : String.join(", ", overview.clusters())));
     }
-    if (!overview.foreignKeys().isEmpty()) {
-      lines.add(
-          "The bucket contains snapshots from other tools. To use one, specify its S3 URI,"
-              + " such as:");
-      overview.foreignKeys().reversed().stream()
-          .limit(MAX_EXAMPLES)
-          .forEach(key -> lines.add("  " + Printable.shellWord(settings.location(key))));
-    }
+    OtherSnapshots.beside(context, this).ifPresent(lines::add);
+    OtherSnapshots.elsewhere(context, this, overview).ifPresent(lines::add);
     return String.join("\n", lines);
   }
 
@@ -284,8 +296,8 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     return new InvalidInputException(
         "Unknown snapshot '" + text + "'",
         Files.isDirectory(Path.of(text))
-            ? "it is a directory. Specify a snapshot file"
-            : "it is neither a file nor a snapshot's name, label, S3 key or S3 URI. Specify 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a key from 'vault-snapshot list'. For a snapshot from another tool, use the full s3:// URI.");
+            ? "it is a directory. Specify a snapshot file, or pass the directory to --history"
+            : "it is neither a file nor a snapshot's name, label, S3 key or S3 URI. Specify 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a key from 'vault-snapshot list'. For a snapshot from another tool, use the full s3:// URI, or pass its prefix to --history.");
   }
 
   @Override

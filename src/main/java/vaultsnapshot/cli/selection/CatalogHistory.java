@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -67,8 +68,8 @@ final class CatalogHistory implements SnapshotHistory {
   }
 
   @Override
-  public String notFound() throws InterruptedException {
-    return store.notFound();
+  public String notFound(CommandContext context) throws InterruptedException {
+    return store.notFound(context);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package vaultsnapshot.cli.selection;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
@@ -35,6 +37,9 @@ public final class DoubtfulTime {
    */
   public static void warn(CommandContext context, SelectedSnapshot selected, long raftIndex)
       throws InterruptedException {
+    if (selected instanceof SnapshotInFolder inFolder) {
+      warn(context, inFolder);
+    }
     if (!(selected instanceof SnapshotInBucket stored) || !stored.isOurs()) {
       return;
     }
@@ -52,6 +57,18 @@ public final class DoubtfulTime {
       context.warn(
           "Warning: The data in %s may be older than the snapshot's time. Its Raft index is %d, but the previous snapshot, %s, already had %d. Either the cluster was rebuilt in between, or someone copied an old snapshot to this name."
               .formatted(name.key(), raftIndex, previous.get().key(), previous.get().raftIndex()));
+    }
+  }
+
+  private static void warn(CommandContext context, SnapshotInFolder selected)
+      throws InterruptedException {
+    try {
+      OptionalInt position = selected.folder().positionOf(selected.location());
+      if (position.isPresent()) {
+        RaftIndexOrder.from(selected.folder(), position.getAsInt()).warn(context);
+      }
+    } catch (IOException unlisted) {
+      // Skip the check, because reading a snapshot by name requires no listing.
     }
   }
 

@@ -18,7 +18,12 @@ import vaultsnapshot.core.text.Printable;
 public record OlderSnapshots(CommandContext context, SnapshotHistory history, int start) {
 
   public List<SnapshotHistory.Entry> newestFirst() throws IOException, InterruptedException {
-    return history.newestFirst(start, Integer.MAX_VALUE);
+    return history.newestFirst(start, history.maxSearched());
+  }
+
+  /** Returns the first snapshot that a search leaves out because of its limit. */
+  public Optional<SnapshotHistory.Entry> firstOmitted() throws IOException, InterruptedException {
+    return history.get(start + newestFirst().size());
   }
 
   /** Returns the snapshots that are older than the snapshot at a location, if there are any. */
@@ -65,11 +70,12 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
       context.noteStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
       Optional<String> unreadable = history.whyNotReadable(entry);
       if (unreadable.isPresent()) {
-        context.note("Not searched: %s. %s".formatted(entry.name(), unreadable.get()));
+        context.note(
+            "Not searched: %s. %s".formatted(Printable.line(entry.name()), unreadable.get()));
       } else if (entry.beforeRestore()) {
         context.note(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
-                .formatted(entry.name(), Printable.shellWord(entry.name())));
+                .formatted(Printable.line(entry.name()), Printable.shellWord(entry.name())));
       } else if (reader.read(entry)) {
         return;
       }

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.BoundedCall;
@@ -32,7 +33,7 @@ public interface SelectedSnapshot extends AutoCloseable {
 
   /** Returns the time when the snapshot was taken, or nothing for a damaged file. */
   default Optional<Instant> takenAt() throws InterruptedException {
-    try (InputStream in = open(Deadlines.lookUp());
+    try (InputStream in = openArchive(Deadlines.lookUp());
         ArchiveReader archive = new ArchiveReader(in)) {
       return Optional.of(archive.time());
     } catch (IOException damaged) {
@@ -75,17 +76,27 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Opens the snapshot. The caller closes the stream. */
+  /** Opens the stored bytes. The caller closes the stream. */
   InputStream open(Instant deadline) throws IOException, InterruptedException;
 
   /**
-   * Verifies the whole snapshot, and passes its storage entries to {@code onEntry}.
+   * Opens the archive that Vault wrote, without any second gzip layer. The caller closes the
+   * stream.
+   */
+  default InputStream openArchive(Instant deadline) throws IOException, InterruptedException {
+    return OuterGzip.strip(open(deadline));
+  }
+
+  /**
+   * Verifies the whole snapshot, and passes its storage entries to {@code onEntry}. The result
+   * describes the bytes of {@link #openArchive}.
    *
    * @throws vaultsnapshot.core.archive.DamagedArchiveException if the snapshot is damaged
    */
   default VerifiedSnapshot verify(CommandContext context, BiConsumer<String, byte[]> onEntry)
       throws IOException, InterruptedException {
-    return read(context, "Verifying", archive -> ArchiveVerifier.verify(archive, onEntry));
+    return read(
+        context, "Verifying", stored -> ArchiveVerifier.verify(OuterGzip.strip(stored), onEntry));
   }
 
   /** Reads an archive to its end. */
@@ -95,8 +106,8 @@ public interface SelectedSnapshot extends AutoCloseable {
   }
 
   /**
-   * Passes the snapshot's bytes to {@code reader} and shows the progress. Fails if reading exceeds
-   * the time limit for transfers.
+   * Passes the stored bytes to {@code reader} and shows the progress. Fails if reading exceeds the
+   * time limit for transfers.
    */
   default <T> T read(CommandContext context, String stage, Reader<T> reader)
       throws IOException, InterruptedException {

@@ -31,7 +31,8 @@ public interface SnapshotHistory extends AutoCloseable {
 
   /** Opens the history that the command's options and variables specify. The caller closes it. */
   static SnapshotHistory open(CommandContext context) throws IOException, InterruptedException {
-    return new CatalogHistory(CatalogConnection.open(context));
+    Optional<FolderHistory> folder = FolderHistory.of(context);
+    return folder.isPresent() ? folder.get() : new CatalogHistory(CatalogConnection.open(context));
   }
 
   /**
@@ -55,7 +56,18 @@ public interface SnapshotHistory extends AutoCloseable {
   SelectedSnapshot select(Entry entry) throws IOException, InterruptedException;
 
   /** Returns the error message for when the history has no snapshot. */
-  String notFound() throws IOException, InterruptedException;
+  String notFound(CommandContext context) throws IOException, InterruptedException;
+
+  /** Returns the most snapshots that one search reads. */
+  default int maxSearched() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Fails if the snapshots from a position on seem to alternate between clusters. For this
+   * program's backups, the backup audit reports that.
+   */
+  default void requireOneCluster(int position) throws IOException, InterruptedException {}
 
   /** Returns the position of the newest entry that matches. */
   default OptionalInt positionOf(Predicate<Entry> wanted) throws IOException, InterruptedException {

@@ -25,6 +25,18 @@ public final class SnapshotSelector {
 
   public static final String NEWEST = "newest";
 
+  /**
+   * What happens if a file in a history can't be read, but may match a time better than the
+   * selected snapshot.
+   */
+  public enum Doubt {
+    WARNS,
+    /**
+     * For commands that would revert more than the user asked for, or certify the wrong snapshot.
+     */
+    FAILS
+  }
+
   private SnapshotSelector() {}
 
   /**
@@ -33,7 +45,12 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    SelectedSnapshot selected = find(context, argument);
+    return select(context, argument, Doubt.WARNS);
+  }
+
+  public static SelectedSnapshot select(CommandContext context, String argument, Doubt doubt)
+      throws IOException, InterruptedException {
+    SelectedSnapshot selected = find(context, argument, doubt);
     try {
       requirePlain(context, selected);
       showLocalTime(context, argument, selected);
@@ -91,7 +108,22 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot find(CommandContext context, String argument)
       throws IOException, InterruptedException {
+    return find(context, argument, Doubt.WARNS);
+  }
+
+  private static SelectedSnapshot find(CommandContext context, String argument, Doubt doubt)
+      throws IOException, InterruptedException {
     Optional<Path> file = SnapshotFile.find(argument);
+    if (file.isPresent() || CatalogConnection.isAddress(argument)) {
+      String location =
+          file.map(path -> path.toAbsolutePath().normalize().toString()).orElse(argument);
+      Optional<FolderHistory> around = FolderHistory.containing(context, location);
+      if (around.isPresent()) {
+        return around.get().selectAt(location);
+      }
+    } else if (context.history().address().isPresent()) {
+      return findInFolder(context, FolderHistory.of(context).orElseThrow(), argument, doubt);
+    }
     if (file.isPresent()) {
       return SnapshotFile.select(file.get());
     }
@@ -100,6 +132,25 @@ public final class SnapshotSelector {
     return foreign.isPresent()
         ? SnapshotInBucket.select(store, foreign.get())
         : SnapshotInBucket.select(store, name(context, store, argument).key());
+  }
+
+  private static SelectedSnapshot findInFolder(
+      CommandContext context, FolderHistory folder, String argument, Doubt doubt)
+      throws IOException, InterruptedException {
+    Optional<Instant> until = until(argument);
+    if (until.isEmpty()) {
+      return folder.selectAt(folder.locate(argument));
+    }
+    FutureTime.check(context, argument);
+    return new FolderSelection(context, folder).at(until.get(), doubt);
+  }
+
+  /**
+   * Returns whether an argument selects a snapshot by a time or as "newest", rather than by file,
+   * S3 key or label.
+   */
+  public static boolean isByTime(String argument) {
+    return SnapshotFile.find(argument).isEmpty() && until(argument).isPresent();
   }
 
   /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */
@@ -115,14 +166,16 @@ public final class SnapshotSelector {
         new NewestSnapshot(store.catalog(), context::note).find(until.get());
     if (newest.isEmpty()) {
       throw new ExplainedException(
-          explainNoMatch(store, until.get())
+          explainNoMatch(context, store, until.get())
               + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
               + " undeleted.");
     }
+    OtherSnapshots.warnIfCloser(context, store, newest.get(), until.get());
     return newest.get();
   }
 
-  private static String explainNoMatch(CatalogConnection store, Instant until)
+  private static String explainNoMatch(
+      CommandContext context, CatalogConnection store, Instant until)
       throws IOException, InterruptedException {
     List<SnapshotName> newestFirst =
         store.catalog().list().stream()
@@ -130,9 +183,12 @@ public final class SnapshotSelector {
             .filter(name -> !name.beforeRestore())
             .toList();
     return newestFirst.isEmpty() || until.equals(Instant.MAX)
-        ? store.notFound()
-        : "No snapshot was taken at or before %s. The oldest is %s."
-            .formatted(until.truncatedTo(ChronoUnit.SECONDS), newestFirst.getLast().key());
+        ? store.notFound(context)
+        : "No snapshot was taken at or before %s. The oldest is %s.%s"
+            .formatted(
+                until.truncatedTo(ChronoUnit.SECONDS),
+                newestFirst.getLast().key(),
+                OtherSnapshots.beside(context, store).map("\n"::concat).orElse(""));
   }
 
   private static SnapshotName withLabel(

@@ -12,7 +12,9 @@ import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyFolder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.recovery.history.HistoryAddress;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 
@@ -58,6 +60,12 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
     if (isInFolder(snapshot)) {
       return findBeside(snapshot.location());
     }
+    Optional<HistoryAddress> history = context.history().address();
+    if (history.isPresent()) {
+      return history.get().isInS3()
+          ? findIn(() -> CatalogConnection.openFolder(context, history.get()))
+          : new Found(List.of(), ADVICE);
+    }
     if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
       return findBeside(SnapshotSelector.NEWEST);
     }
@@ -65,7 +73,12 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
   }
 
   private Found findBeside(String snapshot) throws IOException, InterruptedException {
-    try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
+    return findIn(() -> CatalogConnection.openFor(context, snapshot));
+  }
+
+  private Found findIn(Task<CatalogConnection> connection)
+      throws IOException, InterruptedException {
+    try (CatalogConnection store = connection.run()) {
       SpareKeyFolder folder = new SpareKeyFolder(store.catalog().bucket());
       String location = store.settings().location(folder.prefix());
       return new Found(

@@ -17,6 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -173,7 +174,9 @@ public final class TemporarySnapshot implements AutoCloseable {
       file.requireSpace(selected.sizeBytes());
       UnpackedArchive content =
           selected.read(
-              forProgress, "Reading", archive -> new UnpackedArchive(filter.apply(archive), file));
+              forProgress,
+              "Reading",
+              stored -> new UnpackedArchive(OuterGzip.strip(filter.apply(stored)), file));
       SealedSnapshot.Source source =
           new SealedSnapshot.Source(selected.location(), selected.storedAt());
       return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));
@@ -194,9 +197,17 @@ public final class TemporarySnapshot implements AutoCloseable {
    * Vault server's clock.
    */
   public Instant takenAt(OpenSnapshot opened) throws IOException, InterruptedException {
+    return takenAt(opened.takenAt());
+  }
+
+  public Instant takenAt(SealedSnapshot sealed) throws IOException, InterruptedException {
+    return takenAt(sealed.takenAt());
+  }
+
+  private Instant takenAt(Instant inArchive) throws InterruptedException {
     return original instanceof SnapshotInBucket stored && stored.isOurs()
         ? stored.takenAt().orElseThrow()
-        : opened.takenAt();
+        : inArchive;
   }
 
   /**

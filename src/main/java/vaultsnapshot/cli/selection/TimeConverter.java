@@ -80,10 +80,19 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     if (TODAY.matcher(text).matches()) {
       return today(text);
     }
-    Matcher ago = AGO.matcher(text);
-    if (!ago.matches()) {
+    Optional<Duration> age = age(text);
+    if (age.isEmpty()) {
       // Accept a stamp only here: an argument that selects a snapshot takes it as an exact name.
       return absolute(STAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
+    }
+    return clock.instant().truncatedTo(ChronoUnit.SECONDS).minus(age.get());
+  }
+
+  /** Parses an age such as {@code 2h}. Returns nothing for any other text. */
+  public static Optional<Duration> age(String text) {
+    Matcher ago = AGO.matcher(text);
+    if (!ago.matches()) {
+      return Optional.empty();
     }
     Duration unit =
         switch (ago.group(2)) {
@@ -92,10 +101,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
           case "d" -> Duration.ofDays(1);
           default -> Duration.ofDays(7);
         };
-    return clock
-        .instant()
-        .truncatedTo(ChronoUnit.SECONDS)
-        .minus(unit.multipliedBy(Long.parseLong(ago.group(1))));
+    return Optional.of(unit.multipliedBy(Long.parseLong(ago.group(1))));
   }
 
   /**

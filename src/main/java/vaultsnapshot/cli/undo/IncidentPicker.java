@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
+import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -98,7 +99,7 @@ final class IncidentPicker {
         .toList();
   }
 
-  private void show() {
+  private void show() throws InterruptedException {
     List<Interval> rows = rows();
     TextTable table = new TextTable(0).row("ROW", "FROM", "UNTIL", "CHANGES");
     for (int i = 0; i < rows.size(); i++) {
@@ -123,6 +124,9 @@ final class IncidentPicker {
     if (rows.isEmpty() && !scope.paths().isEmpty()) {
       context.note("If you expected changes, check --path.");
       changes.translations().forEach(each -> context.note(each.advice(context.namespace())));
+    }
+    if (rows.isEmpty()) {
+      OtherSnapshots.hint(context);
     }
     if (changes.countUnreadableAtEnd() > 0) {
       context.warn(

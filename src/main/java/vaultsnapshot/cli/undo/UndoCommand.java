@@ -221,10 +221,14 @@ public final class UndoCommand implements Callable<Integer> {
 
   private RunResult undo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
-    try (SelectedSnapshot first = SnapshotSelector.select(execution.context(), from);
+    try (SelectedSnapshot first =
+            SnapshotSelector.select(execution.context(), from, SnapshotSelector.Doubt.FAILS);
         SelectedSnapshot second =
-            to.isPresent() ? SnapshotSelector.select(execution.context(), to.get()) : null) {
-      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second));
+            to.isPresent()
+                ? SnapshotSelector.select(
+                    execution.context(), to.get(), SnapshotSelector.Doubt.FAILS)
+                : null) {
+      UndoTimes times = UndoTimes.of(context, from, first, to, Optional.ofNullable(second));
       PlanReport.Cluster cluster = execution.checkCluster();
       checkToken(execution);
       context.note(TextKind.SOURCE, "From: " + first.location());

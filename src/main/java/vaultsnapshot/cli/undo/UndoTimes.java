@@ -6,6 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
@@ -26,6 +27,7 @@ record UndoTimes(
 
   /** Validates FROM and TO, so that a mistake is reported before the user enters any unseal key. */
   static UndoTimes of(
+      CommandContext context,
       String typedFrom,
       SelectedSnapshot first,
       Optional<String> typedTo,
@@ -43,8 +45,8 @@ record UndoTimes(
     if (uncovered.isEmpty() && times.selectsOneSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",
-          "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list' shows them"
-              .formatted(Printable.line(first.location())));
+          "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
+              .formatted(Printable.line(first.location()), context.history().typedOption()));
     }
     return times;
   }

@@ -66,7 +66,7 @@ public final class ArchiveReader implements ArchiveContent {
     return metaJson;
   }
 
-  SnapshotMeta meta() {
+  public SnapshotMeta meta() {
     return meta;
   }
 

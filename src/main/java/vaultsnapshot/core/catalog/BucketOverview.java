@@ -1,8 +1,11 @@
 package vaultsnapshot.core.catalog;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
@@ -18,6 +21,9 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
   private static final String PACKED =
       "\\.(gz|zip|xz|zst|bz2|lz4|7z|tar|tgz|gpg|pgp|asc|age|enc|b64)";
 
+  private static final Pattern SNAPSHOT =
+      Pattern.compile("(?s).*(\\.snap(shot)?|vault-\\d[^/]*\\.bak)(" + PACKED + ")*");
+
   /** The most top-level prefixes to list. Each prefix costs one S3 request. */
   private static final int MAX_FOLDERS = 30;
 
@@ -28,23 +34,36 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
     List<String> keys = new ArrayList<>(bucket.firstKeys("", false));
     List<String> folders = keys.stream().filter(key -> key.endsWith("/")).toList();
     boolean complete = folders.size() <= MAX_FOLDERS && keys.size() < FULL_PAGE;
-    for (String folder : folders.stream().limit(MAX_FOLDERS).toList()) {
-      keys.addAll(bucket.firstKeys(folder, true));
+    Deque<String> unread = new ArrayDeque<>(folders.stream().limit(MAX_FOLDERS).toList());
+    for (int read = 0; read < 2 * MAX_FOLDERS && !unread.isEmpty(); read++) {
+      String folder = unread.remove();
+      List<String> page = bucket.firstKeys(folder, true);
+      keys.addAll(page);
+      // Another tool may keep each cluster in a subfolder, of which the first can fill the page.
+      if (page.size() >= FULL_PAGE
+          && page.stream().allMatch(key -> SnapshotName.clusterOf(key).isEmpty())) {
+        bucket.firstKeys(folder, false).stream()
+            .filter(key -> key.endsWith("/") && !key.equals(folder))
+            .forEach(unread::add);
+      }
     }
     return new BucketOverview(
         keys.stream().flatMap(key -> SnapshotName.clusterOf(key).stream()).distinct().toList(),
-        keys.stream()
-            .filter(key -> looksLikeSnapshot(key) && SnapshotName.clusterOf(key).isEmpty())
-            .toList(),
+        keys.stream().filter(BucketOverview::isForeign).distinct().toList(),
         complete);
   }
 
+  /** Returns whether an S3 key looks like that of a snapshot that another tool stored. */
+  public static boolean isForeign(String key) {
+    return looksLikeSnapshot(key) && SnapshotName.clusterOf(key).isEmpty();
+  }
+
   /**
-   * Returns whether an S3 key ends in {@code .snap} or {@code .snapshot}, optionally followed by
-   * file extensions for compression or encryption.
+   * Returns whether a name ends as the known backup jobs name their snapshots, optionally followed
+   * by file extensions for compression or encryption.
    */
-  private static boolean looksLikeSnapshot(String key) {
-    return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");
+  public static boolean looksLikeSnapshot(String name) {
+    return SNAPSHOT.matcher(name).matches();
   }
 
   /** Returns the cluster's name if the bucket is known to contain exactly one cluster. */

@@ -1,15 +1,30 @@
 package vaultsnapshot.core.catalog;
 
 import com.google.gson.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
-public record VerificationReport(List<SnapshotResult> snapshots) {
+public record VerificationReport(List<Dated> snapshots) {
+
+  /**
+   * A snapshot's result with its time.
+   *
+   * @param time when the snapshot was taken; absent if that is unknown
+   * @param ageProblem why the snapshot fails {@code --max-age}, which is no reason not to restore
+   *     it
+   */
+  public record Dated(SnapshotResult result, Optional<Instant> time, Optional<String> ageProblem) {
+    public List<String> problems() {
+      return Stream.concat(result.problems().stream(), ageProblem.stream()).toList();
+    }
+  }
 
   /**
    * The result for one snapshot.
@@ -30,14 +45,24 @@ public record VerificationReport(List<SnapshotResult> snapshots) {
     return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
   }
 
-  private static JsonObject json(SnapshotResult finding) {
+  private static JsonObject json(Dated dated) {
+    SnapshotResult finding = dated.result();
     return Json.of(
-        "key", finding.key(),
-        "sizeBytes", finding.sizeBytes(),
-        "raftIndex", finding.content().map(content -> content.meta().index()),
-        "raftTerm", finding.content().map(content -> content.meta().term()),
-        "entries", finding.content().map(VerifiedSnapshot::entries),
-        "sha256", finding.content().map(VerifiedSnapshot::sha256),
-        "problems", finding.problems());
+        "key",
+        finding.key(),
+        "time",
+        dated.time().map(Instant::toString),
+        "sizeBytes",
+        finding.sizeBytes(),
+        "raftIndex",
+        finding.content().map(content -> content.meta().index()),
+        "raftTerm",
+        finding.content().map(content -> content.meta().term()),
+        "entries",
+        finding.content().map(VerifiedSnapshot::entries),
+        "sha256",
+        finding.content().map(VerifiedSnapshot::sha256),
+        "problems",
+        dated.problems());
   }
 }

@@ -34,8 +34,9 @@ public final class ForeignFile {
   }
 
   /**
-   * Returns an error that explains why Vault can't restore the file as it is. Returns empty for a
-   * plain snapshot, of which only the beginning is read, so it can still be damaged.
+   * Returns an error that explains why the file can't be used as it is. Returns empty for a
+   * snapshot that is plain or only gzipped again, of which only the beginning is read, so it can
+   * still be damaged.
    *
    * @param location the file's path, or its S3 URI
    * @param awsOptions the AWS CLI options for downloading the file, each with a leading space

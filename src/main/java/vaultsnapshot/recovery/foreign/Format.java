@@ -1,14 +1,10 @@
 package vaultsnapshot.recovery.foreign;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
+import vaultsnapshot.core.archive.OuterGzip;
 
 /**
  * The file formats that users mistake for a snapshot, identified by their first bytes. The first
@@ -117,11 +113,7 @@ enum Format {
       "If your backup script encrypted or compressed it, decrypt or decompress it first."
           + " Otherwise, it is damaged or isn't a snapshot.");
 
-  /**
-   * How many bytes to inspect: enough for a snapshot's {@code meta.json}, which is under 8 KiB, and
-   * the start of the next member.
-   */
-  static final int START_BYTES = 16 << 10;
+  static final int START_BYTES = OuterGzip.START_BYTES;
 
   static final String FOUR_FILES =
       "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
@@ -186,11 +178,18 @@ enum Format {
   }
 
   static Format of(byte[] start) {
-    byte[] content = gunzip(start);
+    byte[] content = OuterGzip.gunzip(start);
     return Stream.of(values())
         .filter(row -> row.matcher(row == CONSUL || row == SNAPSHOT ? content : start).lookingAt())
         .findFirst()
         .orElseThrow();
+  }
+
+  /**
+   * Returns the format of a file without its second gzip layer, which the CLI removes by itself.
+   */
+  static Format ofInner(byte[] start) {
+    return of(OuterGzip.isIn(start) ? OuterGzip.gunzip(start) : start);
   }
 
   /**
@@ -202,7 +201,7 @@ enum Format {
       case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
       // "H4sI" is the start of a gzip file in Base64.
       case BASE64 -> text(start).startsWith("H4sI");
-      case GZIP -> REPACKED_IN_GZIP.matcher(text(gunzip(start))).lookingAt();
+      case GZIP -> REPACKED_IN_GZIP.matcher(text(OuterGzip.gunzip(start))).lookingAt();
       default -> false;
     };
   }
@@ -219,20 +218,5 @@ enum Format {
 
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
-  }
-
-  /**
-   * Decompresses as much of a file's start as possible, which is nothing if it isn't a gzip file.
-   */
-  private static byte[] gunzip(byte[] start) {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {
-      for (int next; content.size() < START_BYTES && (next = in.read()) >= 0; ) {
-        content.write(next);
-      }
-    } catch (IOException endOfStart) {
-      // Expected, because only the file's start is given. Return what was decompressed so far.
-    }
-    return content.toByteArray();
   }
 }

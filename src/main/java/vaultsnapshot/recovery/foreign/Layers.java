@@ -31,15 +31,15 @@ record Layers(String newFolder) {
   private static final int MAX_DEPTH = 8;
 
   /**
-   * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a plain
-   * snapshot, even if it is damaged.
+   * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a snapshot
+   * that is plain or only gzipped again, even if it is damaged.
    *
    * @param start the file's first bytes
    * @param in the whole file, including those bytes
    */
   Optional<Diagnosis> examine(byte[] start, InputStream in) throws IOException {
     Format format = Format.of(start);
-    if (format == Format.SNAPSHOT) {
+    if (Format.ofInner(start) == Format.SNAPSHOT) {
       return Optional.empty();
     }
     Diagnosis found = open(format, start, in, 0);

@@ -79,6 +79,7 @@ public final class SamplePlans {
                 Map.of(),
                 false,
                 "",
+                "",
                 ParallelCalls.DEFAULT_THREADS,
                 Optional.empty()),
             operation == Operation.UNDO

@@ -4,6 +4,7 @@ import static vaultsnapshot.support.fakes.LoopbackServer.cut;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class FakeBucket implements AutoCloseable {
   public static final String NO_PUBLIC_ACCESS =
       "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls><IgnorePublicAcls>true</IgnorePublicAcls><BlockPublicPolicy>true</BlockPublicPolicy><RestrictPublicBuckets>true</RestrictPublicBuckets></PublicAccessBlockConfiguration>";
 
+  private static final int PAGE_KEYS = 1_000;
   private static final String METADATA = "x-amz-meta-";
   private static final Pattern TAG = Pattern.compile("<Key>([^<]+)</Key><Value>([^<]*)</Value>");
 
@@ -77,6 +79,7 @@ public final class FakeBucket implements AutoCloseable {
   private final Map<String, Upload> uploads = new HashMap<>();
   private final Map<String, String> configuration =
       new HashMap<>(Map.of("versioning", "<VersioningConfiguration/>"));
+  private volatile boolean hasPages;
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
   private final List<Call> calls = new CopyOnWriteArrayList<>();
   private final MockWebServer server =
@@ -171,6 +174,26 @@ public final class FakeBucket implements AutoCloseable {
         .build();
   }
 
+  /** Makes listings use pages and delimiters, as S3 does. */
+  public FakeBucket withPages() {
+    hasPages = true;
+    return this;
+  }
+
+  /**
+   * Returns the variables with which the CLI uses this server, and writes its CA to a directory. In
+   * the test's own JVM, the endpoint must also be a system property.
+   */
+  public Map<String, String> environment(Path directory) {
+    return Map.of(
+        "AWS_ENDPOINT_URL_S3", address().toString(),
+        "AWS_CA_BUNDLE", SharedCertificates.CA.writePem(directory.resolve("s3-ca.pem")).toString(),
+        "AWS_REGION", "eu-central-1",
+        "AWS_ACCESS_KEY_ID", "AKID",
+        "AWS_SECRET_ACCESS_KEY", "not a secret",
+        "AWS_EC2_METADATA_DISABLED", "true");
+  }
+
   /** Refuses the next {@code times} requests that match. */
   public FakeBucket refusing(int times, String request, int status, String code) {
     return rule(times, request, _ -> Optional.of(error(status, code)));
@@ -252,8 +275,8 @@ public final class FakeBucket implements AutoCloseable {
 
   private Instant storedAt(String key) {
     String time = key.replaceFirst(".*(....)(..)(..T..)(..)(..)Z.*", "$1-$2-$3:$4:$5Z");
-    return storageTimes.getOrDefault(
-        key, Instant.parse(time.equals(key) ? UPLOAD_START : time).plusSeconds(7));
+    Instant set = storageTimes.get(key);
+    return set != null ? set : Instant.parse(time.equals(key) ? UPLOAD_START : time).plusSeconds(7);
   }
 
   /** Creates an unfinished upload that started at {@link #UPLOAD_START}. */
@@ -469,12 +492,20 @@ public final class FakeBucket implements AutoCloseable {
     if (!List.of("", stored.eTag()).contains(call.header("If-Match"))) {
       return error(412, "PreconditionFailed");
     }
-    // The header is 'Range: bytes=N-'.
-    String firstByte = call.header("Range").replaceAll("\\D", "");
+    // The header is 'Range: bytes=N-' or 'Range: bytes=N-M'.
+    String firstByte = call.header("Range").replaceAll("bytes=|-.*", "");
+    String lastByte = call.header("Range").replaceFirst(".*-", "");
+    int size = stored.content().size();
     Buffer content =
         new Buffer()
             .write(
-                stored.content().substring(firstByte.isEmpty() ? 0 : Integer.parseInt(firstByte)));
+                stored
+                    .content()
+                    .substring(
+                        firstByte.isEmpty() ? 0 : Integer.parseInt(firstByte),
+                        lastByte.isEmpty()
+                            ? size
+                            : Math.min(size, Integer.parseInt(lastByte) + 1)));
     MockResponse.Builder answer =
         new MockResponse.Builder()
             .code(firstByte.isEmpty() ? 200 : 206)
@@ -489,24 +520,48 @@ public final class FakeBucket implements AutoCloseable {
     return answer.build();
   }
 
+  private MockResponse list(Call call) {
+    String prefix = call.parameter("prefix");
+    String start = call.parameter("start-after") + call.parameter("continuation-token");
+    boolean hasDelimiter = hasPages && !call.parameter("delimiter").isEmpty();
+    List<String> names =
+        objects.tailMap(start, false).keySet().stream()
+            .filter(key -> key.startsWith(prefix))
+            .map(key ->
+                hasDelimiter && key.indexOf('/', prefix.length()) >= 0
+                    ? key.substring(0, key.indexOf('/', prefix.length()) + 1)
+                    : key)
+            .distinct()
+            .limit(hasPages ? PAGE_KEYS : Long.MAX_VALUE)
+            .toList();
+    String next =
+        hasPages && names.size() == PAGE_KEYS
+            ? "<NextContinuationToken>%s</NextContinuationToken>".formatted(names.getLast())
+            : "";
+    return text(
+        200,
+        names.stream()
+            .map(this::describe)
+            .collect(
+                Collectors.joining(
+                    "", "<ListBucketResult><Name>backups</Name>", next + "</ListBucketResult>")));
+  }
+
+  private String describe(String name) {
+    if (!objects.containsKey(name)) {
+      return "<CommonPrefixes><Prefix>%s</Prefix></CommonPrefixes>".formatted(name);
+    }
+    return "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified><StorageClass>%s</StorageClass></Contents>"
+        .formatted(
+            name,
+            stored(name).content().size(),
+            storedAt(name),
+            headers.getOrDefault(name, Map.of()).getOrDefault("x-amz-storage-class", "STANDARD"));
+  }
+
   private MockResponse answerAboutBucket(Call call) {
     if (call.text().matches(LIST)) {
-      return text(
-          200,
-          objects.tailMap(call.parameter("start-after"), false).entrySet().stream()
-              .filter(object -> object.getKey().startsWith(call.parameter("prefix")))
-              .map(object ->
-                  "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified><StorageClass>%s</StorageClass></Contents>"
-                      .formatted(
-                          object.getKey(),
-                          object.getValue().content().size(),
-                          storedAt(object.getKey()),
-                          headers
-                              .getOrDefault(object.getKey(), Map.of())
-                              .getOrDefault("x-amz-storage-class", "STANDARD")))
-              .collect(
-                  Collectors.joining(
-                      "", "<ListBucketResult><Name>backups</Name>", "</ListBucketResult>")));
+      return list(call);
     }
     if (call.text().contains("uploads")) {
       return text(

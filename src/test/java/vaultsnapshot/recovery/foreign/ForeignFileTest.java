@@ -51,7 +51,7 @@ final class ForeignFileTest {
       quoteCharacter = '~',
       textBlock =
           """
-          gzip < raft.snap > "$F" # a gzip file, which contains a complete snapshot
+          gzip < raft.snap | gzip > "$F" # a gzip file, which contains a gzip file, which contains a complete snapshot
           tar -czf "$F" raft.snap # a tar archive, which contains a complete snapshot (raft.snap)
           tar -cf "$F" ./b # (./b/raft.snap)
           tar -cPf "$F" "$PWD/raft.snap" # a tar archive
@@ -188,7 +188,7 @@ final class ForeignFileTest {
       textBlock =
 """
 gunzip < raft.snap # 3
-gzip < raft.snap # 3
+gzip < raft.snap | gzip # 3
 xz < raft.snap # 3
 base64 < raft.snap # 3
 head -c 5000 raft.snap | base64 # 3
@@ -223,7 +223,7 @@ printf '7z\\274\\257' # 1
 
   @Test
   void commandOverwritesNoFile() throws Exception {
-    make("gzip < raft.snap > repaired.snap; mkdir repaired-2");
+    make("xz < raft.snap > repaired.snap; mkdir repaired-2");
 
     assertThat(repair("repaired.snap")).hasFileName("repaired-3.snap");
   }

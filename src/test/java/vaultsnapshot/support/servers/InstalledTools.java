@@ -85,6 +85,14 @@ public final class InstalledTools {
     return pathOf("haproxy", "");
   }
 
+  /** Returns actionlint, and skips the test without it. */
+  public static Path actionlint() {
+    assumeTrue(
+        Files.isExecutable(pathOf("actionlint", "bin/actionlint")),
+        "Needs actionlint. Install it with: tools/install actionlint");
+    return pathOf("actionlint", "bin/actionlint");
+  }
+
   public static Path zsh() {
     return installed("zsh", "bin/zsh");
   }

@@ -257,6 +257,26 @@ public final class LocalCluster implements AutoCloseable {
     awaitVoters(nodes.size());
   }
 
+  /**
+   * Starts a node with this cluster's CA that is neither initialized nor a member. The caller kills
+   * it.
+   */
+  public LocalNode startUninitializedNode() {
+    List<Integer> ports = LoopbackPorts.free(2);
+    LocalNode node =
+        new LocalNode(
+            product,
+            program,
+            "uninitialized",
+            folder,
+            ports.getFirst(),
+            ports.getLast(),
+            ca,
+            raftTiming(1));
+    node.start();
+    return node;
+  }
+
   /** Removes a node from the Raft cluster. Its process continues. */
   public void removePeer(LocalNode node) {
     JsonObject body = new JsonObject();

@@ -28,7 +28,7 @@ final class SuggestedCommandTest {
   private static final String T2 = "2026-12-24T13:45Z";
   private static final CommandRenderer RENDERER =
       new CommandRenderer(
-          "vs", "", Map.of(), false, "", ParallelCalls.DEFAULT_THREADS, Optional.empty());
+          "vs", "", Map.of(), false, "", "", ParallelCalls.DEFAULT_THREADS, Optional.empty());
 
   private static List<FullPath> paths(String... texts) {
     return Stream.of(texts).map(FullPath::new).toList();

@@ -84,6 +84,7 @@ final class SuggestionRoundTripTest {
               Map.of(),
               false,
               "",
+              "",
               pick(List.of(2, 8)),
               pick(List.of(Optional.empty(), Optional.of(Path.of("my key")))));
       Optional<SuggestedCommand> command = Optional.of(random.nextBoolean() ? recover() : undo());

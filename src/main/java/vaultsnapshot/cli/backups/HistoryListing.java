@@ -1,0 +1,117 @@
+package vaultsnapshot.cli.backups;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.selection.FolderHistory;
+import vaultsnapshot.cli.selection.RaftIndexOrder;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.history.HistoryFile;
+
+/** The output of {@code list --history}. */
+record HistoryListing(CommandContext context, FolderHistory history) {
+  /** Prints one page, which starts at the snapshot that {@code from} selects. */
+  void print(Optional<Instant> since, Optional<String> from, int limit, boolean json)
+      throws IOException, InterruptedException {
+    int start = from.isPresent() ? positionOf(from.get()) : 0;
+    List<HistoryFile> files = new ArrayList<>();
+    Optional<HistoryFile> next = fileAt(start, since);
+    while (next.isPresent() && files.size() < limit) {
+      files.add(next.get());
+      next = fileAt(start + files.size(), since);
+    }
+    RaftIndexOrder order = RaftIndexOrder.from(history, start);
+
+    context.printData(json ? toJson(files, next) : text(files, next));
+    if (history.timeline().known().stream().allMatch(file -> file.problem().isPresent())) {
+      context.note(history.notFound(context));
+      return;
+    }
+    for (HistoryFile file : files) {
+      file.problem()
+          .ifPresent(problem -> context.note(Printable.line(file.name()) + ": " + problem));
+    }
+    history.describeIgnored().forEach(context::note);
+    order.warn(context);
+    context.note(
+        "These snapshots are unverified: only their first bytes were read. To check the newest, run:"
+            + CommandRenderer.of(context).line("verify"));
+  }
+
+  private Optional<HistoryFile> fileAt(int position, Optional<Instant> since)
+      throws IOException, InterruptedException {
+    return history
+        .timeline()
+        .get(position)
+        .filter(file -> !file.time().isBefore(since.orElse(Instant.MIN)));
+  }
+
+  private int positionOf(String from) throws IOException, InterruptedException {
+    Optional<Instant> until = SnapshotSelector.until(from);
+    OptionalInt position =
+        until.isPresent()
+            ? history.positionOf(entry -> !entry.time().isAfter(until.get()))
+            : history.positionOf(history.locate(from));
+    return position.orElseThrow(
+        () -> new InvalidInputException("--from", "it selects no snapshot in this history"));
+  }
+
+  private String text(List<HistoryFile> files, Optional<HistoryFile> next) {
+    boolean isForScript = context.layouts().out().isPlain();
+    TextTable table =
+        new TextTable(1, 2).row("TIME", isForScript ? "BYTES" : "SIZE", "INDEX", "STATE", "NAME");
+    for (HistoryFile file : files) {
+      table.row(
+          file.time().truncatedTo(ChronoUnit.SECONDS).toString(),
+          isForScript ? Long.toString(file.sizeBytes()) : Amounts.size(file.sizeBytes()),
+          file.problem().isEmpty() ? Long.toString(file.raftIndex()) : "?",
+          RecordJson.label(file.state()),
+          file.name());
+    }
+    String more =
+        next.map(file -> ". For the next page, add --from " + SafeText.word(file.name()))
+            .orElse("");
+    return "%s\n%d listed%s".formatted(table.text(), files.size(), more);
+  }
+
+  private String toJson(List<HistoryFile> files, Optional<HistoryFile> next) {
+    return RecordJson.print(
+            Json.of(
+                "status",
+                "listed",
+                "history",
+                history.address().text(),
+                "next",
+                next.map(HistoryFile::name),
+                "snapshots",
+                files.stream().map(this::toJson).toList()))
+        .strip();
+  }
+
+  private JsonObject toJson(HistoryFile file) {
+    boolean hasHeader = file.problem().isEmpty();
+    return Json.of(
+        "key", history.locationOf(file),
+        "time", Optional.of(file.time().toString()).filter(_ -> hasHeader),
+        "storedAt", file.storedAt().toString(),
+        "sizeBytes", file.sizeBytes(),
+        "raftIndex", Optional.of(file.raftIndex()).filter(_ -> hasHeader),
+        "verified", false,
+        "state", RecordJson.label(file.state()),
+        "problem", file.problem());
+  }
+}

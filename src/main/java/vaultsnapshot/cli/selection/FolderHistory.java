@@ -1,0 +1,271 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.history.BucketFolder;
+import vaultsnapshot.recovery.history.HistoryAddress;
+import vaultsnapshot.recovery.history.HistoryFile;
+import vaultsnapshot.recovery.history.LocalFolder;
+import vaultsnapshot.recovery.history.SnapshotFolder;
+import vaultsnapshot.recovery.history.Timeline;
+
+/**
+ * The snapshots that any tool stored where {@code --history} says. Nothing is ever written there.
+ */
+public final class FolderHistory implements SnapshotHistory {
+  /**
+   * The most snapshots that one search downloads. Unlike this program's backups, a job's history
+   * may never be thinned out.
+   */
+  private static final int MAX_SEARCHED = 1_000;
+
+  /** How many files are read without a word, and between two lines of progress in a log. */
+  private static final int QUIET_FILES = 250;
+
+  private final CommandContext context;
+  private final HistoryAddress address;
+  private final Timeline timeline;
+  private final Map<Entry, HistoryFile> files = new HashMap<>();
+
+  private FolderHistory(CommandContext context, HistoryAddress address, Timeline timeline) {
+    this.context = context;
+    this.address = address;
+    this.timeline = timeline;
+  }
+
+  /** Returns the command's history if it has the option. Reads nothing yet. */
+  public static Optional<FolderHistory> of(CommandContext context)
+      throws IOException, InterruptedException {
+    Optional<HistoryAddress> given = context.history().address();
+    if (given.isEmpty()) {
+      return Optional.empty();
+    }
+    HistoryAddress address = given.get();
+    Timeline timeline =
+        context
+            .history()
+            .timeline(() -> new Timeline(address, openFolder(context, address), progress(context)));
+    return Optional.of(new FolderHistory(context, address, timeline));
+  }
+
+  /** Returns the command's history if it contains the file or the S3 URI. */
+  static Optional<FolderHistory> containing(CommandContext context, String location)
+      throws IOException, InterruptedException {
+    return context.history().address().flatMap(address -> address.nameOf(location)).isPresent()
+        ? of(context)
+        : Optional.empty();
+  }
+
+  private static SnapshotFolder openFolder(CommandContext context, HistoryAddress address)
+      throws InvalidInputException {
+    if (!address.isInS3()) {
+      return new LocalFolder(Path.of(address.folder()), context.clock());
+    }
+    CatalogConnection store = CatalogConnection.openFolder(context, address);
+    return new BucketFolder(store.s3(), store.settings(), Deadlines::lookUp);
+  }
+
+  private static Timeline.Progress progress(CommandContext context) {
+    return (read, total) -> {
+      if (read >= QUIET_FILES && (context.terminal() || read / QUIET_FILES % 4 == 1)) {
+        context.noteStep(
+            "Reading the times of the snapshots: %d of at most %d files.".formatted(read, total));
+      }
+    };
+  }
+
+  public HistoryAddress address() {
+    return address;
+  }
+
+  public Timeline timeline() {
+    return timeline;
+  }
+
+  public String locationOf(HistoryFile file) {
+    return address.folder() + file.name();
+  }
+
+  @Override
+  public Optional<Entry> get(int position) throws IOException, InterruptedException {
+    return timeline.get(position).map(this::entryOf);
+  }
+
+  Entry entryOf(HistoryFile file) {
+    String location = locationOf(file);
+    Entry entry =
+        new Entry(
+            location,
+            location,
+            file.time(),
+            file.sizeBytes(),
+            file.beforeRestore(),
+            file.state() == HistoryFile.State.ARCHIVED);
+    files.put(entry, file);
+    return entry;
+  }
+
+  private HistoryFile fileOf(Entry entry) {
+    return Objects.requireNonNull(files.get(entry));
+  }
+
+  @Override
+  public Optional<Instant> takenAt(Entry entry) {
+    return Optional.of(entry.time()).filter(_ -> fileOf(entry).problem().isEmpty());
+  }
+
+  @Override
+  public Optional<String> whyNotReadable(Entry entry) {
+    return fileOf(entry).problem();
+  }
+
+  @Override
+  public int maxSearched() {
+    return MAX_SEARCHED;
+  }
+
+  /** Selects the bytes whose time was read, and fails if the file has been overwritten since. */
+  @Override
+  public SelectedSnapshot select(Entry entry) throws IOException, InterruptedException {
+    HistoryFile file = fileOf(entry);
+    if (file.problem().isPresent()) {
+      throw new ExplainedException(file.problem().get());
+    }
+    SelectedSnapshot stored = find(file.name());
+    if (!versionOf(stored).equals(file.version())) {
+      throw new ExplainedException(
+          Printable.line(entry.location())
+              + " changed while this command ran. Run the command again.");
+    }
+    return new SnapshotInFolder(this, stored, Optional.of(file.time()));
+  }
+
+  /**
+   * Selects the file at a location in this history, whatever its time. Doesn't list the history.
+   */
+  SelectedSnapshot selectAt(String location) throws IOException, InterruptedException {
+    return new SnapshotInFolder(
+        this, find(address.nameOf(location).orElseThrow()), Optional.empty());
+  }
+
+  /**
+   * Returns the location of the file that {@code list} shows under a name. The name may omit
+   * subfolders, or include more of the path.
+   */
+  public String locate(String name) throws IOException, InterruptedException {
+    List<String> all = timeline.names();
+    if (all.contains(name)) {
+      return address.folder() + name;
+    }
+    List<String> matches =
+        all.stream()
+            .map(address.folder()::concat)
+            .filter(location -> location.equals(name) || location.endsWith("/" + name))
+            .toList();
+    if (matches.size() == 1) {
+      return matches.getFirst();
+    }
+    CatalogConnection.refuseVaultPath(context, name);
+    throw new InvalidInputException(
+        "Unknown snapshot '" + name + "'",
+        "%s has %s with this name. Specify 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a name from this list:%s"
+            .formatted(
+                Printable.line(address.text()),
+                matches.isEmpty() ? "no file" : "several files",
+                CommandRenderer.of(context).line("list")));
+  }
+
+  private SelectedSnapshot find(String name) throws IOException, InterruptedException {
+    return switch (timeline.folder()) {
+      case BucketFolder bucket ->
+          SnapshotInBucket.find(new CatalogConnection(bucket.settings(), bucket.s3()), name)
+              .orElseThrow(() -> missing(name));
+      case LocalFolder local ->
+          SnapshotFile.select(
+              SnapshotFile.find(local.directory().resolve(name).toString())
+                  .orElseThrow(() -> missing(name)));
+    };
+  }
+
+  private ExplainedException missing(String name) {
+    return new ExplainedException(
+        "%s doesn't exist. To see all snapshots, run:%s"
+            .formatted(
+                Printable.line(address.folder() + name), CommandRenderer.of(context).line("list")));
+  }
+
+  private static String versionOf(SelectedSnapshot stored) {
+    return stored instanceof SnapshotFile file
+        ? LocalFolder.version(file.sizeBytes(), file.modified())
+        : ((SnapshotInBucket) stored).version().eTag();
+  }
+
+  @Override
+  public void requireOneCluster(int position) throws IOException, InterruptedException {
+    RaftIndexOrder.from(this, position).require(context);
+  }
+
+  @Override
+  public String notFound(CommandContext context) throws IOException, InterruptedException {
+    List<String> lines = new ArrayList<>();
+    lines.add("No usable snapshot found in %s.".formatted(Printable.line(address.text())));
+    timeline.known().stream()
+        .filter(file -> file.problem().isPresent())
+        .max(Comparator.comparing(HistoryFile::storedAt))
+        .ifPresent(file ->
+            lines.add(
+                "The last file is %s. %s\nFor advice on it, run:%s"
+                    .formatted(
+                        Printable.line(file.name()),
+                        file.problem().orElseThrow(),
+                        CommandRenderer.of(context).line("verify", locationOf(file)))));
+    lines.addAll(describeIgnored());
+    if (timeline.names().isEmpty() && timeline.skippedFolders().isEmpty()) {
+      lines.add(
+          "Check the location. If its last part is the start of the files' names, end it with * and put it in quotes.");
+    }
+    return String.join("\n", lines);
+  }
+
+  /** Returns sentences about the subfolders and files that aren't part of the history. */
+  public List<String> describeIgnored() throws IOException, InterruptedException {
+    List<String> sentences = new ArrayList<>(describeSkippedFolders().stream().toList());
+    if (timeline.unrelated() > 0) {
+      sentences.add(
+          "Ignored %s with neither the name nor the content of a snapshot."
+              .formatted(Amounts.count(timeline.unrelated(), "file")));
+    }
+    return sentences;
+  }
+
+  Optional<String> describeSkippedFolders() throws IOException, InterruptedException {
+    Set<String> skipped = timeline.skippedFolders();
+    return skipped.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Skipped the subfolders with letters in their names, which may belong to other clusters: %s. To read one, add its name to --history."
+                .formatted(Printable.line(Problems.firstOf(skipped, ", "))));
+  }
+
+  @Override
+  public void close() {
+    // The timeline stays open until the command ends.
+  }
+}

@@ -1,0 +1,124 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.history.HistoryFile;
+
+/** Selects a snapshot by its time from the history that {@code --history} names. */
+record FolderSelection(CommandContext context, FolderHistory history) {
+  /** How long after a snapshot's time a job may still be storing it. */
+  private static final Duration MAX_UPLOAD = Duration.ofHours(1);
+
+  /** Returns the newest snapshot that was taken at or before a time. */
+  SelectedSnapshot at(Instant until, SnapshotSelector.Doubt doubt)
+      throws IOException, InterruptedException {
+    int position = positionAt(until);
+    HistoryFile chosen = history.timeline().get(position).orElseThrow();
+    history.requireOneCluster(position);
+    history
+        .describeSkippedFolders()
+        .ifPresent(text -> context.history().printOnce(text, context::note));
+    reportSkipped(chosen, until, doubt);
+    // The comparison of Raft indexes has read further snapshots, if there are any.
+    if (history.timeline().known().stream().filter(HistoryFile::isSelectable).count() == 1) {
+      context
+          .history()
+          .printOnce(
+              "This history has only one snapshot. If your job overwrites it, the CLI can't search earlier versions.",
+              context::note);
+    }
+    return history.select(history.entryOf(chosen));
+  }
+
+  private int positionAt(Instant until) throws IOException, InterruptedException {
+    Optional<HistoryFile> oldest = Optional.empty();
+    for (int position = 0; history.timeline().get(position).isPresent(); position++) {
+      HistoryFile file = history.timeline().get(position).orElseThrow();
+      if (file.isSelectable()) {
+        if (!file.time().isAfter(until)) {
+          return position;
+        }
+        oldest = Optional.of(file);
+      }
+    }
+    if (oldest.isEmpty()) {
+      throw new ExplainedException(history.notFound(context));
+    }
+    long unreadable =
+        history.timeline().known().stream().filter(file -> file.problem().isPresent()).count();
+    throw new ExplainedException(
+        "No snapshot was taken at or before %s. The oldest is %s, from %s.%s"
+            .formatted(
+                until,
+                Printable.line(oldest.get().name()),
+                oldest.get().time(),
+                unreadable == 0
+                    ? ""
+                    : " The time of %s is unknown. To see why, run:%s"
+                        .formatted(
+                            Amounts.count(unreadable, "other file"),
+                            CommandRenderer.of(context).line("list"))));
+  }
+
+  /**
+   * Reports the files without a usable time that may match the requested time better than the
+   * chosen snapshot.
+   */
+  private void reportSkipped(HistoryFile chosen, Instant until, SnapshotSelector.Doubt doubt)
+      throws ExplainedException {
+    List<HistoryFile> skipped =
+        history.timeline().known().stream()
+            .filter(file -> file.problem().isPresent() && !file.beforeRestore())
+            .filter(file ->
+                file.state() == HistoryFile.State.MISDATED || mayMatchBetter(file, chosen, until))
+            .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
+            .toList();
+    List<HistoryFile> unknown = skipped.stream().filter(FolderSelection::mayHoldSnapshot).toList();
+    if (doubt == SnapshotSelector.Doubt.FAILS && !unknown.isEmpty()) {
+      throw new ExplainedException(
+          "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
+              .formatted(
+                  describe(unknown), chosen.time(), SafeText.word(history.locationOf(chosen))));
+    }
+    if (!skipped.isEmpty()) {
+      context
+          .history()
+          .printOnce(
+              "Warning: Skipped " + describe(unknown.isEmpty() ? skipped : unknown), context::warn);
+    }
+  }
+
+  private static boolean mayMatchBetter(HistoryFile file, HistoryFile chosen, Instant until) {
+    // S3's times have only whole seconds, so an equal time may be a later one.
+    return !file.storedAt().isBefore(chosen.storedAt())
+        && !file.storedAt().minus(MAX_UPLOAD).isAfter(until);
+  }
+
+  private static boolean mayHoldSnapshot(HistoryFile file) {
+    return file.state() != HistoryFile.State.EMPTY && file.state() != HistoryFile.State.MISDATED;
+  }
+
+  private static String describe(List<HistoryFile> files) {
+    HistoryFile first = files.getFirst();
+    return "%s, stored at %s%s. %s"
+        .formatted(
+            Printable.line(first.name()),
+            first.storedAt().truncatedTo(ChronoUnit.SECONDS),
+            files.size() == 1
+                ? ""
+                : " (and %s, which 'list' shows)"
+                    .formatted(Amounts.count(files.size() - 1, "earlier file")),
+            first.problem().orElseThrow());
+  }
+}

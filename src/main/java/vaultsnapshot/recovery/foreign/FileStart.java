@@ -1,0 +1,52 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Instant;
+import vaultsnapshot.core.archive.ArchiveReader;
+import vaultsnapshot.core.archive.OuterGzip;
+import vaultsnapshot.core.errors.Failures;
+
+/** What the first bytes of a file say about it. No checksum covers them. */
+public sealed interface FileStart {
+  /**
+   * The file starts like a snapshot.
+   *
+   * @param time when the server began to write the snapshot, from its tar header
+   */
+  record Snapshot(Instant time, long raftIndex) implements FileStart {}
+
+  /**
+   * The file can't be used as a snapshot.
+   *
+   * @param problem a sentence that says why
+   * @param mayHoldSnapshot whether the content suggests a snapshot, which may be packed, encrypted
+   *     or damaged
+   */
+  record Other(String problem, boolean mayHoldSnapshot) implements FileStart {}
+
+  /** Examines the first {@link OuterGzip#START_BYTES} of a file, or all of a shorter one. */
+  static FileStart of(byte[] start) {
+    byte[] archive = OuterGzip.isIn(start) ? OuterGzip.gunzip(start) : start;
+    Format format = Format.of(archive);
+    if (format != Format.SNAPSHOT) {
+      return new Other("It is %s.".formatted(format.description), mayHoldSnapshot(archive));
+    }
+    try (ArchiveReader reader = new ArchiveReader(new ByteArrayInputStream(archive))) {
+      return reader.time().equals(Instant.EPOCH)
+          ? new Other("Its archive has no time. To use it anyway, pass it by name.", true)
+          : new Snapshot(reader.time(), reader.meta().index());
+    } catch (IOException damaged) {
+      return new Other(Failures.sentence(damaged), true);
+    }
+  }
+
+  private static boolean mayHoldSnapshot(byte[] start) {
+    Format outer = Format.of(start);
+    Format format = outer == Format.GZIP ? Format.of(OuterGzip.gunzip(start)) : outer;
+    // A file with only a checksum looks like base64 too.
+    return format == Format.BASE64
+        ? Format.isRepacked(start)
+        : format.kind == Format.Kind.PACKED || format.kind == Format.Kind.ENCRYPTED;
+  }
+}

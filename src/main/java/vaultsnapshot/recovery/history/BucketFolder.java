@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.history;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import vaultsnapshot.core.archive.OuterGzip;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.foreign.FileStart;
+
+/**
+ * A history in S3. Closing it closes the client.
+ *
+ * @param settings the bucket, with the history's prefix as the parent folder and without a cluster
+ * @param deadline returns the deadline for a request that starts now
+ */
+public record BucketFolder(S3Client s3, StorageSettings settings, Supplier<Instant> deadline)
+    implements SnapshotFolder {
+  private Bucket bucket() {
+    return new Bucket(s3, settings, deadline.get());
+  }
+
+  @Override
+  public List<Listed> list() throws BucketException, InterruptedException {
+    return bucket().list(MAX_NAMES).stream()
+        .map(object -> new Listed(object.key(), object.lastModified(), object.size()))
+        .toList();
+  }
+
+  @Override
+  public Probe probe(Listed file) throws BucketException, InterruptedException {
+    Optional<Bucket.ObjectStart> start;
+    try {
+      start = bucket().readStart(file.name(), OuterGzip.START_BYTES);
+    } catch (BucketException failure) {
+      if (failure.getCause() instanceof InvalidObjectStateException) {
+        Optional<String> advice =
+            bucket().head(file.name()).flatMap(object -> object.whyNotReadable(settings));
+        return new Refused(HistoryFile.State.ARCHIVED, advice.orElse(Failures.sentence(failure)));
+      }
+      if (failure.status() == 403) {
+        return new Refused(HistoryFile.State.DENIED, Failures.sentence(failure));
+      }
+      throw failure;
+    }
+    return start.isPresent()
+        ? new Read(FileStart.of(start.get().bytes().array()), start.get().eTag())
+        : new Deleted();
+  }
+
+  /** A copy gets a new time in S3, so the snapshot can be much older than this. */
+  @Override
+  public Instant latestTime(Listed file) {
+    return file.storedAt();
+  }
+
+  @Override
+  public void close() {
+    s3.close();
+  }
+}

@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.history;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * The value of {@code --history}, which says which files belong to a history.
+ *
+ * @param folder an S3 URI or an absolute path, with a trailing slash
+ * @param nameStart how the files' names begin; empty for all files
+ */
+public record HistoryAddress(String folder, String nameStart) {
+  private static final String SCHEME = "s3://";
+
+  /**
+   * Parses a folder, or the start of file names followed by {@code *}.
+   *
+   * @param toPath converts a file name to a path
+   */
+  public static HistoryAddress parse(String text, Function<String, Path> toPath)
+      throws InvalidInputException {
+    int nameOffset = text.endsWith("*") ? text.lastIndexOf('/') + 1 : text.length();
+    String folder = text.substring(0, nameOffset);
+    String nameStart = text.endsWith("*") ? text.substring(nameOffset, text.length() - 1) : "";
+    if (text.isEmpty() || (folder + nameStart).contains("*") || text.contains("\0")) {
+      throw invalid(
+          "specify an S3 prefix or a directory. To select files by the start of their names, end it with *, as in 's3://BUCKET/PREFIX/prod-*'");
+    }
+    if (folder.startsWith(SCHEME)) {
+      if (!folder.matches("(?s)s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/.*)?")) {
+        throw invalid("the S3 URI has no valid bucket name. Use the form s3://BUCKET/PREFIX/");
+      }
+      return new HistoryAddress(withSlash(folder), nameStart);
+    }
+    if (folder.matches("(?s)\\w+://.*")) {
+      throw invalid(
+          "only s3:// and directories are supported. Copy the snapshots from other storage to a directory first");
+    }
+    return new HistoryAddress(
+        withSlash(toPath.apply(folder).toAbsolutePath().normalize().toString()), nameStart);
+  }
+
+  private static InvalidInputException invalid(String problem) {
+    return new InvalidInputException("--history", problem);
+  }
+
+  private static String withSlash(String folder) {
+    return folder.endsWith("/") ? folder : folder + "/";
+  }
+
+  /**
+   * Returns the history that contains the object with this S3 URI, and its neighbors of other
+   * dates.
+   */
+  public static HistoryAddress around(String uri) {
+    int bucketEnd = uri.indexOf('/', SCHEME.length());
+    int end = uri.lastIndexOf('/');
+    while (end > bucketEnd
+        && readsSubfolder(uri.substring(uri.lastIndexOf('/', end - 1) + 1, end))) {
+      end = uri.lastIndexOf('/', end - 1);
+    }
+    return new HistoryAddress(uri.substring(0, end + 1), "");
+  }
+
+  public boolean isInS3() {
+    return folder.startsWith(SCHEME);
+  }
+
+  public String bucket() {
+    return folder.substring(SCHEME.length(), folder.indexOf('/', SCHEME.length()));
+  }
+
+  /** Returns the folder's S3 prefix, which is empty for a whole bucket. */
+  public String prefix() {
+    return folder.substring(SCHEME.length() + bucket().length() + 1);
+  }
+
+  /**
+   * Returns whether a subfolder is part of the history, as one for a date is. A name with letters
+   * may be another cluster's.
+   */
+  static boolean readsSubfolder(String name) {
+    return name.codePoints().noneMatch(Character::isLetter);
+  }
+
+  /** Returns the outermost subfolder in a relative name that isn't part of the history. */
+  static Optional<String> skippedSubfolder(String name) {
+    for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
+      if (!readsSubfolder(name.substring(0, end))) {
+        return Optional.of(name.substring(0, end + 1));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether the file with this name, relative to the folder, is part of the history. */
+  boolean includes(String name) {
+    String file = name.substring(name.lastIndexOf('/') + 1);
+    return !file.isEmpty() && file.startsWith(nameStart) && skippedSubfolder(name).isEmpty();
+  }
+
+  /** Returns the relative name for an S3 URI or an absolute path, if it is part of the history. */
+  public Optional<String> nameOf(String location) {
+    return Optional.of(location)
+        .filter(whole -> whole.startsWith(folder))
+        .map(whole -> whole.substring(folder.length()))
+        .filter(this::includes);
+  }
+
+  /** Returns the option's value in a form that works in any working directory. */
+  public String text() {
+    return nameStart.isEmpty() ? folder : folder + nameStart + "*";
+  }
+}

@@ -1,0 +1,101 @@
+package vaultsnapshot.recovery.history;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.core.archive.OuterGzip;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.foreign.FileStart;
+
+/** A history in a directory. */
+public record LocalFolder(Path directory, InstantSource clock) implements SnapshotFolder {
+  /** Returns what identifies a file's content; see {@link Read#version}. */
+  public static String version(long sizeBytes, FileTime modified) {
+    return sizeBytes + " " + modified;
+  }
+
+  @Override
+  public List<Listed> list() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw new InvalidInputException(
+          "--history",
+          (Files.exists(directory)
+                  ? "%s isn't a directory. If your value ends with *, put it in quotes"
+                  : "the directory %s doesn't exist. For a bucket, start the value with s3://")
+              .formatted(Printable.line(directory.toString())));
+    }
+    List<Listed> names = new ArrayList<>();
+    list(directory, new HashSet<>(), names);
+    return names;
+  }
+
+  /**
+   * @param visited the real paths of the listed directories, because a symbolic link can lead back
+   *     to one
+   */
+  private void list(Path folder, Set<Path> visited, List<Listed> names) throws IOException {
+    if (!visited.add(folder.toRealPath())) {
+      return;
+    }
+    List<Path> paths;
+    try (Stream<Path> children = Files.list(folder)) {
+      paths = children.limit(MAX_NAMES + 1L).sorted().toList();
+    } catch (AccessDeniedException denied) {
+      throw new ExplainedException(
+          "The directory %s can't be listed. Check its permissions."
+              .formatted(Printable.line(folder.toString())),
+          denied);
+    }
+    for (Path path : paths) {
+      if (names.size() > MAX_NAMES) {
+        return;
+      }
+      String name = directory.relativize(path).toString();
+      if (Files.isDirectory(path)) {
+        names.add(new Listed(name + "/", Instant.EPOCH, 0));
+        if (HistoryAddress.readsSubfolder(name)) {
+          list(path, visited, names);
+        }
+      } else if (Files.isRegularFile(path)) {
+        names.add(new Listed(name, Files.getLastModifiedTime(path).toInstant(), Files.size(path)));
+      }
+    }
+  }
+
+  @Override
+  public Probe probe(Listed file) throws IOException {
+    Path path = directory.resolve(file.name());
+    try (InputStream in = Files.newInputStream(path)) {
+      return new Read(
+          FileStart.of(in.readNBytes(OuterGzip.START_BYTES)),
+          version(file.sizeBytes(), FileTime.from(file.storedAt())));
+    } catch (NoSuchFileException deleted) {
+      return new Deleted();
+    } catch (AccessDeniedException denied) {
+      return new Refused(HistoryFile.State.DENIED, "You have no permission to read it.");
+    }
+  }
+
+  /** Programs that copy files can set any modification time, so it proves nothing. */
+  @Override
+  public Instant latestTime(Listed file) {
+    return clock.instant();
+  }
+
+  @Override
+  public void close() {}
+}

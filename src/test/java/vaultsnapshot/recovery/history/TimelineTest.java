@@ -1,0 +1,110 @@
+package vaultsnapshot.recovery.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
+import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.recovery.foreign.FileStart;
+import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+final class TimelineTest {
+  private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
+  private final Random random = Seed.random();
+  @AutoClose private final FakeBucket bucket = new FakeBucket().withPages();
+
+  @Test
+  void orderIsThatOfTheArchivesWheneverTheyWereStored() throws Exception {
+    byte[] snapshot = SyntheticSnapshot.small(1);
+    List<Instant> times = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      Instant time = NOW.minusSeconds(random.nextInt(3_000));
+      // The server's clock is ahead, the upload is slow, or the file was copied later.
+      int delaySeconds = List.of(-299, 0, 20, 1_000).get(random.nextInt(4));
+      bucket.put(i + ".snap", dated(snapshot, time), Map.of());
+      bucket.storedAt(i + ".snap", time.plusSeconds(delaySeconds));
+      times.add(time);
+    }
+    times.sort(Comparator.reverseOrder());
+
+    Timeline timeline = timeline();
+    for (int position = 0; position < times.size(); position++) {
+      assertThat(timeline.get(position).orElseThrow().time()).isEqualTo(times.get(position));
+    }
+    assertThat(timeline.get(times.size())).isEmpty();
+    assertThat(bucket.requests(FakeBucket.GET)).hasSize(times.size());
+  }
+
+  @Test
+  void newestNeedsOnlyTheStartsOfAFewFiles() throws Exception {
+    byte[] snapshot = SyntheticSnapshot.small(1);
+    for (int hour = 0; hour < 100; hour++) {
+      Instant time = NOW.minus(Duration.ofHours(hour));
+      bucket.put(hour + ".snap", dated(snapshot, time), Map.of());
+      bucket.storedAt(hour + ".snap", time);
+    }
+
+    assertThat(timeline().get(0).orElseThrow().name()).isEqualTo("0.snap");
+    assertThat(bucket.received(FakeBucket.GET))
+        .hasSize(8)
+        .allMatch(request -> "bytes=0-16383".equals(request.getHeaders().get("Range")));
+  }
+
+  @Test
+  void brokenConnectionIsRetried() throws Exception {
+    bucket.put(
+        "a.snap",
+        dated(SyntheticSnapshot.small(1), Instant.parse("2026-01-01T00:00:00Z")),
+        Map.of());
+    bucket.cutting(FakeBucket.GET, 20);
+
+    assertThat(timeline().get(0).orElseThrow().problem()).isEmpty();
+  }
+
+  @Test
+  void tooManyKeysAreRefused() {
+    for (int i = 0; i <= SnapshotFolder.MAX_NAMES; i++) {
+      bucket.put("logs/" + i, new byte[0], Map.of());
+      bucket.storedAt("logs/" + i, NOW);
+    }
+
+    assertThatThrownBy(() -> timeline().get(0)).hasMessageContaining("more than 50000 files");
+  }
+
+  @Test
+  void anyStartOfAFileIsJudgedWithoutAFailure() {
+    byte[] plain = dated(SyntheticSnapshot.small(9), NOW);
+    for (byte[] whole : List.of(plain, gzip(plain))) {
+      assertThat(FileStart.of(Arrays.copyOf(whole, 2_000)))
+          .isEqualTo(new FileStart.Snapshot(NOW, 9));
+      for (int round = 0; round < 300; round++) {
+        byte[] start = Arrays.copyOf(whole, 1 + random.nextInt(600));
+        start[random.nextInt(start.length)] ^= (byte) random.nextInt(256);
+
+        assertThat(FileStart.of(start)).isNotNull();
+      }
+    }
+  }
+
+  private Timeline timeline() {
+    StorageSettings settings = new StorageSettings("backups", "", true);
+    return new Timeline(
+        new HistoryAddress("s3://backups/", ""),
+        new BucketFolder(
+            bucket.bucket(settings).s3(), settings, () -> Instant.now().plusSeconds(60)),
+        (_, _) -> {});
+  }
+}
