@@ -41,7 +41,7 @@ public final class ManualBackup {
   public static Receipt take(CommandContext context, String label, Output output)
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();
-    Settings settings = Settings.read(environment);
+    Settings settings = Settings.readForCli(environment);
     ClusterSecret secret = VaultVariables.read(environment);
     if (settings.storage().bucket().isEmpty()) {
       environment
