@@ -73,6 +73,13 @@ public final class AuditHandler implements RequestStreamHandler {
             environment.text("REPLICA_BUCKET_ARN"),
             invocation.log(),
             InstantSource.system());
+    return run(action, audit, /* storeRecord= */ !SamLocal.isUsed(environment), invocation);
+  }
+
+  /** Runs the action, writes its metrics, and returns its result. */
+  static String run(
+      AuditAction action, Audit audit, boolean storeRecord, InvocationContext invocation)
+      throws IOException, InterruptedException {
     return switch (action) {
       case AGE -> {
         SnapshotAge age = audit.age();
@@ -81,7 +88,7 @@ public final class AuditHandler implements RequestStreamHandler {
         yield age.toJson();
       }
       case AUDIT -> {
-        AuditReport report = SamLocal.isUsed(environment) ? audit.runWithoutRecord() : audit.run();
+        AuditReport report = storeRecord ? audit.run() : audit.runWithoutRecord();
         invocation.metrics().writeAudit(report.problems().size(), report.newProblems());
         invocation.logEnd(field("problems", report.problems().size()));
         yield report.toJson();

@@ -114,7 +114,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
         Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  private static String backUp(
+  /** Takes a backup, writes its metrics, and returns the receipt. */
+  static String backUp(
       RunDependencies dependencies, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();

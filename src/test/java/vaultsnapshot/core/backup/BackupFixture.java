@@ -155,8 +155,7 @@ public final class BackupFixture implements AutoCloseable {
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
     SecretSource given = new SecretSource.Given(secretStore().read(deadline));
-    return new Backup(dependencies(given, InstantSource.system()))
-        .run(request, deadline, deadline.plusSeconds(20));
+    return new Backup(dependencies(given)).run(request, deadline, deadline.plusSeconds(20));
   }
 
   /** Runs a backup that must fail. */
@@ -209,20 +208,16 @@ public final class BackupFixture implements AutoCloseable {
     return new SecretStore(secrets, "vault/production");
   }
 
-  private RunDependencies dependencies() throws IOException {
-    return dependencies(InstantSource.system());
+  /** Returns what the function needs for a backup. */
+  public RunDependencies dependencies() throws IOException {
+    return dependencies(secretStore());
   }
 
-  /** Returns what the function needs for a backup, with this clock. */
-  public RunDependencies dependencies(InstantSource clock) throws IOException {
-    return dependencies(secretStore(), clock);
-  }
-
-  private RunDependencies dependencies(SecretSource source, InstantSource clock)
-      throws IOException {
+  private RunDependencies dependencies(SecretSource source) throws IOException {
     Problems problems = new Problems();
     Settings read = Settings.read(new Environment(variables, problems));
     problems.throwIfAny("settings");
+    InstantSource clock = InstantSource.system();
     return new RunDependencies(
         read,
         source,
