@@ -90,6 +90,25 @@ final class ProtectionIT {
   }
 
   @Test
+  void deletionThatIncludesTheAuditsRecordsAlertsOnce() {
+    String snapshot = backUp(now.minusSeconds(60));
+    // Without a record, the problems of the test's bucket are new again.
+    int known = auditor.answer("{}").get("newProblems").getAsInt();
+    for (String key : deployment.keys()) {
+      if (!key.contains("/audit/1970")) {
+        s3.deleteObject(request -> request.bucket(deployment.bucket()).key(key));
+      }
+    }
+    backUp(now);
+
+    for (int newProblems : List.of(known + 1, 0)) {
+      JsonObject report = auditor.answer("{}");
+      assertThat(report.toString()).contains("period expired: " + snapshot);
+      assertThat(report.get("newProblems").getAsInt()).isEqualTo(newProblems);
+    }
+  }
+
+  @Test
   void missingSpareKeyIsOnlyANote() {
     backUp(now);
     assertThat(note("spare key")).contains("vault-snapshot spare-key");

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.catalog.Retention.Stay;
 import vaultsnapshot.core.config.RetentionDays;
@@ -49,12 +50,34 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
    */
   public List<String> storedAfter(Instant time, SnapshotListing folder, RetentionDays periods)
       throws IOException, InterruptedException {
+    return judge(object -> object.storedAt().isAfter(time), folder, () -> periods);
+  }
+
+  /**
+   * Returns the S3 keys of the snapshots that were deleted after {@code time} and within their
+   * periods, oldest first. Like {@link #storedAfter}, it reads no deleted version.
+   *
+   * @param periods finds the periods. It only runs if a snapshot was deleted in that time
+   */
+  public List<String> deletedAfter(
+      Instant time, SnapshotListing folder, Task<RetentionDays> periods)
+      throws IOException, InterruptedException {
+    return judge(object -> object.deletedAt().isAfter(time), folder, periods);
+  }
+
+  private List<String> judge(
+      Predicate<DeletedObject> selected, SnapshotListing folder, Task<RetentionDays> periods)
+      throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted = listDeleted();
     deleted.entrySet().removeIf(each -> original(each.getKey(), each.getValue()).isMisdated());
+    if (deleted.values().stream().noneMatch(selected)) {
+      return List.of();
+    }
+    RetentionDays forAll = periods.run();
     Map<SnapshotName, RetentionDays> days =
         deleted.entrySet().stream()
-            .filter(each -> each.getValue().storedAt().isAfter(time))
-            .collect(Collectors.toMap(Map.Entry::getKey, _ -> periods));
+            .filter(each -> selected.test(each.getValue()))
+            .collect(Collectors.toMap(Map.Entry::getKey, _ -> forAll));
     return deletedEarly(deleted, folder, days);
   }
 

@@ -32,22 +32,21 @@ public final class Retention {
    * @param tier the retention tier that determines the period; empty for the newest snapshots,
    *     which never expire
    * @param end when the period expires; {@link Instant#MAX} for the newest snapshots
+   * @param isLongTerm whether this is a daily, weekly or monthly snapshot. Its {@code tier} can
+   *     still be hourly, if that period ends later
    */
-  public record Stay(ListedSnapshot snapshot, Optional<Tier> tier, Instant end) {
+  public record Stay(
+      ListedSnapshot snapshot, Optional<Tier> tier, Instant end, boolean isLongTerm) {
     static Stay forDays(ListedSnapshot snapshot, Tier tier, Instant start, RetentionDays days) {
       // Never start the period before the snapshot was stored. That can be hours after the time in
       // its name, because Lambda can deliver an event late.
       Instant first = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
-      return new Stay(snapshot, Optional.of(tier), first.plus(Duration.ofDays(tier.days(days))));
+      return new Stay(
+          snapshot, Optional.of(tier), first.plus(Duration.ofDays(tier.days(days))), false);
     }
 
     public SnapshotName name() {
       return snapshot.name();
-    }
-
-    /** Returns whether this is the period of a daily, weekly or monthly snapshot. */
-    public boolean isLongTerm() {
-      return tier.filter(its -> its != Tier.HOURLY && its != Tier.MANUAL).isPresent();
     }
 
     /**
@@ -59,7 +58,7 @@ public final class Retention {
     }
 
     Stay atLeast(Instant other) {
-      return other.isAfter(end) ? new Stay(snapshot, tier, other) : this;
+      return other.isAfter(end) ? new Stay(snapshot, tier, other, isLongTerm) : this;
     }
 
     /**
@@ -103,7 +102,7 @@ public final class Retention {
       for (int i = 0; i < oldestFirst.size(); i++) {
         ListedSnapshot snapshot = oldestFirst.get(i);
         if (i >= oldestFirst.size() - newestCount) {
-          stays.add(new Stay(snapshot, Optional.empty(), Instant.MAX));
+          stays.add(new Stay(snapshot, Optional.empty(), Instant.MAX, false));
         } else if (manual) {
           Stay stay = Stay.forDays(snapshot, Tier.MANUAL, snapshot.storedAt(), days);
           // Keep a pre-restore backup for the longest period, because it is the only copy of the
@@ -135,11 +134,16 @@ public final class Retention {
     // Count the hourly tier's period from when the next snapshot was stored, because until then
     // this snapshot was the latest backup.
     Stay hourly = Stay.forDays(snapshot, Tier.HOURLY, next.storedAt(), days);
-    return Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
-        .flatMap(tier ->
-            represented(tier, dayBefore, snapshot, next).stream()
-                .map(start -> Stay.forDays(snapshot, tier, start, days)))
-        .reduce(hourly, (longest, other) -> other.end().isBefore(longest.end()) ? longest : other);
+    List<Stay> longTerm =
+        Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
+            .flatMap(tier ->
+                represented(tier, dayBefore, snapshot, next).stream()
+                    .map(start -> Stay.forDays(snapshot, tier, start, days)))
+            .toList();
+    Stay longest =
+        longTerm.stream()
+            .reduce(hourly, (one, other) -> other.end().isBefore(one.end()) ? one : other);
+    return new Stay(snapshot, longest.tier(), longest.end(), !longTerm.isEmpty());
   }
 
   /**

@@ -36,9 +36,7 @@ public record RetentionDecrease(RetentionDays from, RetentionDays to, Optional<I
         .anyMatch(stay -> promised.contains(stay.name()) && !stay.end().isAfter(appliesAt.get()));
   }
 
-  /**
-   * Returns the message for users. It has no counts, because the audit alerts if a text changes.
-   */
+  /** Returns the message for users. */
   public String describe() {
     return "RetentionDays was lowered from %s to %s. Starting %s, snapshots that are older than the new periods will expire. If this is a mistake, deploy the previous value before then. Otherwise, no action is needed."
         .formatted(

@@ -73,6 +73,21 @@ public final class RetentionHistory {
             .reduce(current.get().orLonger(yesterday.get()), RetentionDays::orLonger));
   }
 
+  /**
+   * Returns, for each tier, the shortest of {@code days} and the settings of the remaining
+   * snapshots between these times. The last day is skipped, because no decrease applies that soon.
+   */
+  public RetentionDays shortestBetween(Instant start, Instant end, RetentionDays days)
+      throws IOException, InterruptedException {
+    RetentionDays shortest = days;
+    Duration day = Duration.ofDays(1);
+    for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
+      int sample = indexAt(time).orElse(Math.max(0, newestFirst.size() - 1));
+      shortest = shortest.orShorter(setting(sample, MAX_SEARCHED).orElse(days));
+    }
+    return shortest;
+  }
+
   /** Returns the decreases that the last backup didn't apply yet, newest first. */
   public List<RetentionDecrease> pending() throws IOException, InterruptedException {
     return current.isEmpty() || newestFirst.isEmpty()

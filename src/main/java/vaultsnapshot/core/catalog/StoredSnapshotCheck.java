@@ -25,7 +25,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   private static final String MISSING_RECEIPT = "The receipt is missing";
 
   /** The prefix of a moved snapshot's problem. Don't reword it: stored audit records contain it. */
-  static final String MOVED = "The snapshot is intact, but was stored under ";
+  public static final String MOVED = "The snapshot is intact, but was stored under ";
 
   /**
    * The result of a check, which keeps the snapshot's own problems apart from an unreadable

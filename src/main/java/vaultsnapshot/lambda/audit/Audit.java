@@ -24,6 +24,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 import vaultsnapshot.lambda.audit.ReadBack.Candidate;
@@ -114,7 +115,7 @@ public final class Audit {
     AuditRecords records = new AuditRecords(catalog, folder);
     AuditRecords.History history = records.read(now(), problems);
     previous = history.previous();
-    previous.ifPresent(record -> problems.markAsKnown(record.problems()));
+    previous.ifPresent(problems::markAsKnown);
     checkObjects(folder);
     checkBucket();
     problems.check(COPY, () -> checkCopy(folder));
@@ -127,7 +128,7 @@ public final class Audit {
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
     retention.checkNewest();
     retention.checkDecrease();
-    Map<String, String> tags = retention.checkDue();
+    Map<String, Optional<String>> tags = retention.checkDue();
     SpareKeyCheck spareKeys =
         new SpareKeyCheck(
             catalog.bucket(), previous.map(AuditRecord::spareKeys).orElse(List.of()), problems);
@@ -152,7 +153,8 @@ public final class Audit {
             now(),
             audited.stream().map(each -> each.withTag(tags)).toList(),
             losses,
-            problems.ids(),
+            problems.texts(),
+            problems.coded(),
             spareKeys.known(),
             seal,
             unknownContent,
@@ -175,12 +177,14 @@ public final class Audit {
     List<ListedSnapshot> snapshots = folder.snapshots();
     if (snapshots.isEmpty()) {
       problems.add(
+          ProblemCode.NO_SNAPSHOT,
           catalog.keyPrefix(),
           "The bucket contains no snapshot of this cluster. Run 'vault-snapshot check' and fix the problems that it reports.");
     }
     snapshots.forEach(this::checkReceipt);
     for (ListedSnapshot listed : folder.misdated()) {
       problems.add(
+          ProblemCode.SNAPSHOT_MISDATED,
           listed.name().key(),
           "This snapshot is dated in the future: the time in its name is later than its upload at %s. Commands and alarms ignore this snapshot, and it never expires. Delete it, and check the clock of the machine that uploaded it."
               .formatted(listed.storedAt()));
@@ -191,10 +195,13 @@ public final class Audit {
         .distinct()
         .forEach(storageClass ->
             problems.add(
+                ProblemCode.SNAPSHOT_ARCHIVED,
                 catalog.keyPrefix(),
+                List.of(storageClass),
                 "Some snapshots are in the storage class %s. A restore must wait hours for them, and the backup audit can't verify them. Remove the lifecycle rule that moves them."
                     .formatted(storageClass)));
-    Consumer<String> report = problem -> problems.add(catalog.keyPrefix(), problem);
+    Consumer<String> report =
+        problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
     problems.check(
         catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem().ifPresent(report));
     problems.check("incomplete uploads", this::checkUploads);
@@ -204,6 +211,7 @@ public final class Audit {
     SnapshotName name = listed.name();
     if (!listed.hasReceipt() && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())) {
       problems.add(
+          ProblemCode.RECEIPT_MISSING,
           name.key(),
           "An interrupted backup stored this snapshot but no receipt (.json metadata file). You can restore the snapshot without it. To create the receipt and clear this warning, invoke the snapshot function with {\"time\":\"%s\"%s}"
               .formatted(
@@ -216,7 +224,9 @@ public final class Audit {
     for (MultipartUpload upload : catalog.bucket().uploads().unfinished()) {
       if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
         problems.add(
+            ProblemCode.INCOMPLETE_UPLOAD,
             upload.key(),
+            List.of(upload.uploadId()),
             "An upload that began at %s was never completed, and you pay for its parts. Add the lifecycle rule AbortIncompleteMultipartUpload to the bucket, or run: aws s3api abort-multipart-upload --bucket %s --key %s --upload-id %s"
                 .formatted(
                     upload.initiated(),
@@ -228,10 +238,12 @@ public final class Audit {
   }
 
   private void checkBucket() throws InterruptedException {
-    new BucketCheck(catalog.bucket())
-        .checks().stream()
-            .filter(check -> check.result() != SetupReport.Result.PASSED)
-            .forEach(check -> problems.add(check.name(), check.finding()));
+    for (BucketCheck.Finding finding : new BucketCheck(catalog.bucket()).findings()) {
+      SetupReport.Check check = finding.check();
+      if (check.result() != SetupReport.Result.PASSED) {
+        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
+      }
+    }
   }
 
   private void checkCopy(SnapshotListing folder) throws IOException, InterruptedException {
@@ -250,7 +262,10 @@ public final class Audit {
     // even if the request fails.
     copy = Optional.of(new ReplicaCopy(replica.get(), since, ReplicaCopy.State.WAITING));
     copy = Optional.of(ReplicaCopy.check(catalog, folder, replica.get(), since, now()));
-    copy.get().problem().ifPresent(problem -> problems.add(COPY, problem));
+    List<String> facts = List.of(replica.get(), RecordJson.label(copy.get().state()));
+    copy.get()
+        .problem()
+        .ifPresent(problem -> problems.add(ProblemCode.REPLICATION, COPY, facts, problem));
   }
 
   /** Pairs each snapshot with its entry in the previous audit's record. */
@@ -273,9 +288,13 @@ public final class Audit {
    */
   private void reportDefect(AuditedSnapshot snapshot) {
     if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
-      problems.add(catalog.keyPrefix(), ReadBack.TOO_SLOW);
+      problems.add(ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBack.TOO_SLOW);
     } else {
-      snapshot.defect().ifPresent(defect -> problems.add(snapshot.key(), defect));
+      List<String> version = List.of(snapshot.storedAt().toString());
+      snapshot
+          .defect()
+          .ifPresent(
+              defect -> problems.add(ReadBack.codeOf(defect), snapshot.key(), version, defect));
     }
   }
 
@@ -287,7 +306,9 @@ public final class Audit {
   private void reportUnknown(List<String> content) {
     if (!content.isEmpty()) {
       problems.add(
+          ProblemCode.UNKNOWN_CONTENT,
           catalog.keyPrefix(),
+          content,
           "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
               .formatted(String.join(", ", content)));
     }

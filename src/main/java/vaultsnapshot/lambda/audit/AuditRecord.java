@@ -22,8 +22,10 @@ import vaultsnapshot.core.text.RecordJson;
  *
  * @param snapshots all snapshots that were in the bucket
  * @param losses the premature deletions of snapshots that are recent enough to be undone in S3
- * @param problems the identifiers of the reported problems, by which the next audit tells which
- *     problems are new
+ * @param problems the texts of the reported problems, which the CLI shows. Releases up to 0.10 also
+ *     tell by them which problems are new
+ * @param codedProblems the same problems without wording, by which the next audit tells which are
+ *     new; empty in the records of releases up to 0.10
  * @param spareKeys all spare keys that existed or are reported missing
  * @param seal the seal's KMS key and key hashes, from the newest snapshot that an audit could read
  * @param unknownContent the content of that snapshot that the function didn't recognize
@@ -36,6 +38,7 @@ record AuditRecord(
     List<AuditedSnapshot> snapshots,
     List<Loss> losses,
     List<String> problems,
+    List<CodedProblem> codedProblems,
     List<AuditedSpareKey> spareKeys,
     Optional<SealEntries> seal,
     List<String> unknownContent,
@@ -49,8 +52,8 @@ record AuditRecord(
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param verifiedAt when an audit last read the snapshot; absent if none has
    * @param tag the snapshot's retention tag, the tag that it was about to get, or "kept" if it was
-   *     to stay longer; absent if its retention period hadn't expired. If the period was then
-   *     extended, the name of its tier
+   *     to stay longer; absent if its retention period hadn't expired, or was extended again.
+   *     Releases up to 0.10 recorded the name of its tier in that case
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditedSnapshot(
@@ -93,9 +96,9 @@ record AuditRecord(
       return new ListedSnapshot(name, storedAt, 0, "", true);
     }
 
-    AuditedSnapshot withTag(Map<String, String> tags) {
-      return new AuditedSnapshot(
-          key, storedAt, verifiedAt, Optional.ofNullable(tags.get(key)).or(() -> tag), defect);
+    /** Replaces or removes the tag, if {@code tags} has an entry for this snapshot. */
+    AuditedSnapshot withTag(Map<String, Optional<String>> tags) {
+      return new AuditedSnapshot(key, storedAt, verifiedAt, tags.getOrDefault(key, tag), defect);
     }
   }
 

@@ -44,7 +44,11 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
           givenUp
               ? "The backup audit has started a new history, because it can't read its previous result, which is at least %d days old. Snapshots and spare keys that were deleted since then may go unreported. Look for them with 'vault-snapshot list'."
               : "The backup audit can't read its previous result, so it may miss deleted snapshots and spare keys. It saved no result, so that the next audit can try again. Once the previous result is %d days old, the audit starts a new history.";
-      problems.addFailure(prefix(), consequence.formatted(MAX_WAIT.toDays()) + " Cause: ", failure);
+      problems.addFailure(
+          ProblemCode.RECORD_UNREADABLE,
+          prefix(),
+          consequence.formatted(MAX_WAIT.toDays()) + " Cause: ",
+          failure);
       return new History(Optional.empty(), false, givenUp);
     }
   }
@@ -69,6 +73,11 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
    */
   private boolean wereDeleted() throws IOException, InterruptedException {
     return keys().isEmpty() && catalog.bucket().isDeleted(mark());
+  }
+
+  /** Returns whether an audit has run before, but its record no longer exists. */
+  boolean onlyMarkRemains() {
+    return keys().equals(List.of(mark()));
   }
 
   /**

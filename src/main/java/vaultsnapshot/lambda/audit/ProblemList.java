@@ -3,50 +3,68 @@ package vaultsnapshot.lambda.audit;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.lambda.audit.AuditReport.Problem;
 
 /** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */
 final class ProblemList {
   private final Log log;
-  private final Set<String> known = new HashSet<>();
-  private final Map<String, Problem> problems = new LinkedHashMap<>();
+
+  /** The problems by their {@link #texts}. */
+  private final Map<String, Entry> problems = new LinkedHashMap<>();
+
+  private Set<String> knownTexts = Set.of();
+  private Map<String, List<CodedProblem>> knownBySubject = Map.of();
+
+  private record Entry(Problem problem, CodedProblem coded, boolean isNew) {}
 
   ProblemList(Log log) {
     this.log = log;
   }
 
-  /**
-   * Takes the {@link #ids} of the problems that the last audit reported, so that those problems
-   * don't count as new.
-   */
-  void markAsKnown(List<String> ids) {
-    known.addAll(ids);
+  /** Takes the last audit's record, so that its problems don't count as new. */
+  void markAsKnown(AuditRecord record) {
+    knownBySubject =
+        record.codedProblems().stream().collect(Collectors.groupingBy(CodedProblem::subject));
+    // Releases up to 0.10 stored only the texts.
+    knownTexts = knownBySubject.isEmpty() ? Set.copyOf(record.problems()) : Set.of();
+  }
+
+  /** Adds a problem that its code and subject identify. */
+  void add(ProblemCode code, String subject, String message) {
+    add(code, subject, List.of(), message);
   }
 
   /**
    * Adds a problem.
    *
-   * @param message the problem's description. It must be the same in every audit, or the problem
-   *     counts as new each time
+   * @param facts see {@link CodedProblem#facts}. A fact that the last audit didn't record makes the
+   *     problem new, so facts must contain no wording, and nothing that changes by itself
    */
-  void add(String subject, String message) {
-    // Ignore the request ID in S3's messages, which would make the problem new every time.
-    String id = subject + ": " + message.replaceAll(AwsAnswer.REQUEST_ID_PATTERN, "");
-    if (problems.put(id, new Problem(subject, message)) == null) {
+  void add(ProblemCode code, String subject, List<String> facts, String message) {
+    // Ignore the request ID in S3's messages, which differs in every audit.
+    String text = subject + ": " + message.replaceAll(AwsAnswer.REQUEST_ID_PATTERN, "");
+    CodedProblem coded = new CodedProblem(RecordJson.label(code), subject, facts);
+    boolean isNew =
+        !knownTexts.contains(text)
+            && knownBySubject.getOrDefault(subject, List.of()).stream()
+                .noneMatch(known -> known.covers(coded));
+    if (problems.put(text, new Entry(new Problem(subject, message), coded, isNew)) == null) {
       log.warn(
           "Audit found a problem",
           field("subject", subject),
           field("problem", message),
-          field("new", !known.contains(id)));
+          field("new", isNew));
     }
   }
 
@@ -55,26 +73,31 @@ final class ProblemList {
     try {
       check.run();
     } catch (IOException | RuntimeException failure) {
-      addFailure(subject, "The audit couldn't check this: ", failure);
+      addFailure(ProblemCode.CHECK_FAILED, subject, "The audit couldn't check this: ", failure);
     }
   }
 
   /** Adds a problem whose text ends with the failure's message. */
-  void addFailure(String subject, String introduction, Exception failure) {
+  void addFailure(ProblemCode code, String subject, String introduction, Exception failure) {
     log.ifBug("Check of " + subject + " failed unexpectedly", failure);
-    add(subject, introduction + Failures.message(failure));
+    String cause = failure instanceof BucketException s3 ? "status=" + s3.status() : "other";
+    add(code, subject, List.of(cause), introduction + Failures.message(failure));
   }
 
   List<Problem> all() {
-    return List.copyOf(problems.values());
+    return problems.values().stream().map(Entry::problem).toList();
   }
 
-  /** Returns an identifier for each problem, which stays the same from one audit to the next. */
-  List<String> ids() {
+  /** Returns each problem's subject and message, as {@code status} shows them. */
+  List<String> texts() {
     return List.copyOf(problems.keySet());
   }
 
+  List<CodedProblem> coded() {
+    return problems.values().stream().map(Entry::coded).toList();
+  }
+
   int newCount() {
-    return (int) problems.keySet().stream().filter(id -> !known.contains(id)).count();
+    return (int) problems.values().stream().filter(Entry::isNew).count();
   }
 }

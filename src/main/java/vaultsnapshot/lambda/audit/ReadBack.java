@@ -40,6 +40,9 @@ final class ReadBack {
       TOO_LARGE
           + " before the function's timeout. If the stack parameter TimeoutMinutes is 15, set it to 30. Or verify them with the CLI instead: vault-snapshot verify";
 
+  /** The start of a defect message. Don't reword it, because stored audit records contain it. */
+  private static final String NOT_REPLICATED = "S3 failed to copy the snapshot";
+
   private static final Duration INTERVAL = Duration.ofDays(30);
 
   /**
@@ -80,6 +83,22 @@ final class ReadBack {
     this.clock = clock;
     this.catalog = catalog;
     this.reader = new StoredSnapshotCheck(catalog, Cores.ONE, bytes -> {});
+  }
+
+  /** Returns the kind of a defect, which an earlier audit or release may have recorded. */
+  static ProblemCode codeOf(String defect) {
+    if (defect.startsWith(LastAudit.DAMAGED)) {
+      return ProblemCode.SNAPSHOT_DAMAGED;
+    }
+    if (defect.startsWith(StoredSnapshotCheck.MOVED)) {
+      return ProblemCode.SNAPSHOT_MOVED;
+    }
+    if (defect.startsWith(LastAudit.UNREADABLE)) {
+      return ProblemCode.SNAPSHOT_UNREADABLE;
+    }
+    return defect.startsWith(NOT_REPLICATED)
+        ? ProblemCode.SNAPSHOT_NOT_REPLICATED
+        : ProblemCode.RECEIPT_UNREADABLE;
   }
 
   /** Returns the S3 keys of the snapshots that were read. */
@@ -204,7 +223,8 @@ final class ReadBack {
     unknownContent.put(name, finding.content().orElseThrow().unknownContent());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
-            "S3 failed to copy the snapshot to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).")
+            NOT_REPLICATED
+                + " to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).")
         : found
             .receiptError()
             .map(

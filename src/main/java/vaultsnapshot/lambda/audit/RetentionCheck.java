@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,8 +93,16 @@ record RetentionCheck(
     if (recordsDeleted) {
       losses.add(new Loss(now, List.of()));
     }
-    losses.forEach(loss -> problems.add(catalog.keyPrefix(), describe(loss)));
+    losses.forEach(this::report);
     return losses;
+  }
+
+  private void report(Loss loss) {
+    ProblemCode code =
+        loss.keys().isEmpty() ? ProblemCode.PREFIX_DELETED : ProblemCode.SNAPSHOTS_DELETED;
+    List<String> facts = new ArrayList<>(loss.keys());
+    facts.add("noticedAt=" + loss.noticedAt());
+    problems.add(code, catalog.keyPrefix(), facts, describe(loss));
   }
 
   private static String describe(Loss loss) {
@@ -135,7 +144,10 @@ record RetentionCheck(
     List<ListedSnapshot> all = new ArrayList<>(folder.snapshots());
     missing.forEach((name, each) -> all.add(each.listed(name)));
     List<String> deleted = new ArrayList<>();
-    for (Stay stay : Retention.of(all, days)) {
+    // A snapshot may have expired just before RetentionDays was raised.
+    RetentionDays periods =
+        previous.flatMap(AuditRecord::retention).flatMap(RetentionDays::parse).orElse(days);
+    for (Stay stay : Retention.of(all, periods.orShorter(days))) {
       AuditedSnapshot snapshot = missing.get(stay.name());
       if (snapshot != null && !mayHaveExpired(stay, snapshot.tag())) {
         deleted.add(snapshot.key());
@@ -145,16 +157,24 @@ record RetentionCheck(
   }
 
   /**
-   * Returns the S3 keys of the snapshots that were both stored and deleted early since the last
-   * audit. If their receipts are gone too, only S3's version history shows them. Returns nothing if
-   * s3:ListBucketVersions is denied, as it is with an earlier template.
+   * Returns the S3 keys of the snapshots that were deleted early, and that the last audit's record
+   * doesn't list. If their receipts are gone too, only S3's version history shows them. Returns
+   * nothing if s3:ListBucketVersions is denied, as it is with an earlier template.
    */
   private List<String> findDeletedUnrecorded(Set<String> existing)
       throws IOException, InterruptedException {
-    if (previous.isEmpty()) {
+    // A new stack's bucket may have a history of which the audit knows nothing.
+    if (previous.isEmpty() && !new AuditRecords(catalog, folder).onlyMarkRemains()) {
       return List.of();
     }
-    AuditRecord last = previous.get();
+    Task<List<String>> search =
+        previous.isPresent() ? () -> findStoredSince(previous.get()) : this::findWithoutRecord;
+    return Task.unlessRefused(search).orElse(List.of()).stream()
+        .filter(key -> !existing.contains(key))
+        .toList();
+  }
+
+  private List<String> findStoredSince(AuditRecord last) throws IOException, InterruptedException {
     // Start before the last audit ended, because its listing lacks uploads that were still running.
     // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
     Instant since =
@@ -164,11 +184,24 @@ record RetentionCheck(
         last.retention().flatMap(RetentionDays::parse).orElse(SHORTEST).orShorter(days);
     Set<String> recorded =
         last.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
-    return Task.unlessRefused(() -> new EarlyDeletions(catalog).storedAfter(since, folder, periods))
-        .orElse(List.of())
-        .stream()
-        .filter(key -> !existing.contains(key) && !recorded.contains(key))
-        .toList();
+    return new EarlyDeletions(catalog)
+        .storedAfter(since, folder, periods).stream()
+            .filter(key -> !recorded.contains(key))
+            .toList();
+  }
+
+  /**
+   * Judges all recent deletions. A pattern that deletes a month's snapshots also matches the
+   * audit's records, whose names contain the date too.
+   */
+  private List<String> findWithoutRecord() throws IOException, InterruptedException {
+    Instant since = now.minus(REPORTED);
+    // A snapshot that S3 deleted then was tagged up to a few days earlier, with the periods of that
+    // time.
+    Instant tagged = since.minus(DueSnapshots.MAX_DELAY);
+    RetentionHistory history = new RetentionHistory(catalog, folder);
+    return new EarlyDeletions(catalog)
+        .deletedAfter(since, folder, () -> history.shortestBetween(tagged, now, days));
   }
 
   /**
@@ -180,10 +213,21 @@ record RetentionCheck(
         () -> {
           for (RetentionDecrease decrease : new RetentionHistory(catalog, folder).pending()) {
             if (decrease.expiresLongTermSnapshots(folder.snapshots())) {
-              problems.add(RetentionDecrease.SUBJECT, decrease.describe());
+              problems.add(
+                  ProblemCode.RETENTION_LOWERED,
+                  RetentionDecrease.SUBJECT,
+                  facts(decrease),
+                  decrease.describe());
             }
           }
         });
+  }
+
+  private static List<String> facts(RetentionDecrease decrease) {
+    return List.of(
+        "from=" + decrease.from().text(),
+        "to=" + decrease.to().text(),
+        "appliesAt=" + decrease.appliesAt().orElseThrow());
   }
 
   private boolean mayHaveExpired(Stay stay, Optional<String> tag) {
@@ -207,7 +251,9 @@ record RetentionCheck(
             // newer snapshot, and then tagged this one correctly.
             if (tag.isPresent() && newest(catalog.listFolder()).contains(name)) {
               problems.add(
+                  ProblemCode.NEWEST_TAGGED,
                   name.key(),
+                  List.of(tag.get()),
                   "This snapshot is one of the newest and must be kept, but someone tagged it %s=%s, so an S3 lifecycle rule will delete it. If CloudTrail logs your S3 data events, look for PutObjectTagging to see who did. Remove the tag with: aws s3api delete-object-tagging --bucket %s --key %s"
                       .formatted(
                           Tier.TAG, tag.get(), catalog.bucket().settings().bucket(), name.key()));
@@ -227,20 +273,21 @@ record RetentionCheck(
    * Finds the snapshots whose retention period expires before the next audit. Reports those that
    * are overdue, but lack the tag that lets S3 delete them.
    *
-   * @return the retention tag to record for each snapshot found, by its S3 key
+   * @return the retention tag to record for each snapshot found, by its S3 key. An empty one
+   *     removes the recorded tag
    */
-  Map<String, String> checkDue() throws InterruptedException {
+  Map<String, Optional<String>> checkDue() throws InterruptedException {
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     RetentionHistory history = new RetentionHistory(catalog, folder);
-    Map<String, String> tags = new HashMap<>();
+    Map<String, Optional<String>> tags = new HashMap<>();
     for (Stay each : due.at(nextAudit())) {
       String key = each.name().key();
-      tags.put(key, each.expiryTag());
+      tags.put(key, Optional.of(each.expiryTag()));
       if (tags.size() <= MAX_DUE) {
         // Start with the tag from the last audit's record. It stays if S3's tag can't be read now,
         // so that a snapshot that is being kept isn't recorded as expiring.
-        knownTag(key).ifPresent(tag -> tags.put(key, tag));
-        problems.check(key, () -> tags.put(key, checkTag(due, history, each)));
+        knownTag(key).ifPresent(tag -> tags.put(key, Optional.of(tag)));
+        problems.check(key, () -> tags.put(key, Optional.of(checkTag(due, history, each))));
       }
     }
     for (Stay each : noLongerDue()) {
@@ -250,7 +297,7 @@ record RetentionCheck(
             // A snapshot that S3 has just expired has no tag either.
             if (!each.expiresWith(catalog.retention(each.name()))
                 && catalog.find(each.name()).isPresent()) {
-              tags.put(each.name().key(), each.tier().orElseThrow().tagValue());
+              tags.put(each.name().key(), Optional.empty());
             }
           });
     }
@@ -258,8 +305,8 @@ record RetentionCheck(
   }
 
   /**
-   * Returns the long-term snapshots that an audit recorded as expiring before RetentionDays was
-   * raised again. Unless the record is corrected, their deletion would pass for an expiry.
+   * Returns snapshots that an audit recorded as expiring before RetentionDays was raised again, the
+   * long-term ones first. Unless the record is corrected, their deletion would pass for an expiry.
    */
   private List<Stay> noLongerDue() {
     Set<String> expiring =
@@ -269,8 +316,8 @@ record RetentionCheck(
             .map(AuditedSnapshot::key)
             .collect(Collectors.toSet());
     return Retention.of(folder.snapshots(), days).stream()
-        .filter(stay -> stay.isLongTerm() && stay.end().isAfter(nextAudit()))
-        .filter(stay -> expiring.contains(stay.name().key()))
+        .filter(stay -> stay.end().isAfter(nextAudit()) && expiring.contains(stay.name().key()))
+        .sorted(Comparator.comparing(stay -> !stay.isLongTerm()))
         .limit(MAX_DUE)
         .toList();
   }
@@ -308,6 +355,7 @@ record RetentionCheck(
         && history.pending().isEmpty()
         && history.periodsAt(limit).orElse(days).equals(days)) {
       problems.add(
+          ProblemCode.TAG_MISSING,
           stay.name().key(),
           "This snapshot should have expired, but it lacks the tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If this warning repeats tomorrow, check the snapshot function's log. The function can't tag a snapshot while its receipt has retention=kept (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");
     }

@@ -82,7 +82,9 @@ final class SpareKeyCheck {
     known.put(key, new AuditedSpareKey(key, expected, Optional.empty()));
     if (!sha256.equals(expected)) {
       problems.add(
+          ProblemCode.SPARE_KEY_CHANGED,
           key,
+          List.of(sha256),
           "This spare key was changed after it was stored, and may no longer work. %s %s"
               .formatted(PURPOSE, bringBack(key)));
       return;
@@ -91,17 +93,19 @@ final class SpareKeyCheck {
       intact.add(SpareKey.fromJson(key, text.get()));
     } catch (ExplainedException unreadable) {
       known.remove(key);
-      problems.add(key, unreadable.getMessage());
+      problems.add(ProblemCode.SPARE_KEY_UNREADABLE, key, unreadable.getMessage());
     }
     Bucket bucket = folder.bucket();
     if (bucket.tags(key).containsKey(Tier.TAG)) {
       problems.add(
+          ProblemCode.SPARE_KEY_TAGGED,
           key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
               .formatted(Tier.TAG, PURPOSE, bucket.settings().bucket(), shellKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
+          ProblemCode.SPARE_KEY_NOT_REPLICATED,
           key,
           "S3 failed to copy this spare key to the replica bucket and won't try again. %s Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md)."
               .formatted(PURPOSE));
@@ -116,6 +120,7 @@ final class SpareKeyCheck {
     }
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
+        ProblemCode.SPARE_KEY_MISSING,
         spare.key(),
         "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
             .formatted(PURPOSE, REPORT_LOSS.toDays(), bringBack(spare.key())));
@@ -147,12 +152,14 @@ final class SpareKeyCheck {
             .toList();
     if (sameRootKey.isEmpty()) {
       problems.add(
+          ProblemCode.ROOT_KEY_CHANGED,
           folder.prefix(),
           "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
               .formatted(PURPOSE, RUN));
     } else if (sameRootKey.stream()
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
       problems.add(
+          ProblemCode.RECOVERY_KEYS_CHANGED,
           folder.prefix(),
           "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
               .formatted(PURPOSE, RUN));

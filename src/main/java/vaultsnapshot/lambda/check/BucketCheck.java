@@ -6,6 +6,8 @@ import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +35,25 @@ public record BucketCheck(Bucket bucket) {
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
   private static final int NONCURRENT_DAYS = 7;
 
-  private record Assessment(SetupReport.Result result, String text) {}
+  /**
+   * The result of one check.
+   *
+   * @param facts each fault that the check found, without wording. The backup audit stores them to
+   *     recognize known faults, so don't change them
+   */
+  public record Finding(SetupReport.Check check, List<String> facts) {}
+
+  private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
+    static Assessment passed(String text) {
+      return new Assessment(PASSED, text, List.of());
+    }
+  }
 
   public List<SetupReport.Check> checks() throws InterruptedException {
+    return findings().stream().map(Finding::check).toList();
+  }
+
+  public List<Finding> findings() throws InterruptedException {
     return List.of(
         check("bucket: versions", () -> checkVersioning(bucket.configuration().versioned())),
         check(
@@ -45,31 +63,35 @@ public record BucketCheck(Bucket bucket) {
         check("bucket: policy", () -> checkPolicy(bucket.configuration().policy())));
   }
 
-  private static SetupReport.Check check(String name, Task<Assessment> check)
-      throws InterruptedException {
+  private static Finding check(String name, Task<Assessment> check) throws InterruptedException {
+    Assessment found;
     try {
-      Assessment finding = check.run();
-      return new SetupReport.Check(name, finding.result(), finding.text());
+      found = check.run();
     } catch (IOException failure) {
       boolean harmless =
           failure instanceof BucketException s3 && (s3.canRetry() || s3.isUnsupported());
-      return new SetupReport.Check(
-          name,
-          harmless ? WARNING : FAILED,
-          "The setting couldn't be read: " + failure.getMessage());
+      found =
+          new Assessment(
+              harmless ? WARNING : FAILED,
+              "The setting couldn't be read: " + failure.getMessage(),
+              List.of(harmless ? "unavailable" : "refused"));
     }
+    return new Finding(
+        new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));
   }
 
   private static Assessment checkVersioning(boolean versioned) {
     return versioned
-        ? new Assessment(PASSED, "Versioning is on.")
-        : new Assessment(WARNING, "Versioning is off, so deletions are final. Turn it on.");
+        ? Assessment.passed("Versioning is on.")
+        : new Assessment(
+            WARNING, "Versioning is off, so deletions are final. Turn it on.", List.of("off"));
   }
 
   private static Assessment checkPublicAccess(boolean blocked) {
     return blocked
-        ? new Assessment(PASSED, "Public access is blocked.")
-        : new Assessment(WARNING, "S3's Block Public Access is off. Turn on all four settings.");
+        ? Assessment.passed("Public access is blocked.")
+        : new Assessment(
+            WARNING, "S3's Block Public Access is off. Turn on all four settings.", List.of("off"));
   }
 
   private Assessment checkLifecycle(List<LifecycleRule> all) {
@@ -79,10 +101,13 @@ public record BucketCheck(Bucket bucket) {
             .toList();
     // A rule that deletes only noncurrent versions is dangerous too. A DELETE without a version ID
     // makes the newest snapshot a noncurrent version, which must stay so that you can undelete it.
-    Map<String, List<String>> idsByHarm =
+    List<LifecycleRule> harmful =
         rules.stream()
             .filter(rule -> rule.removesVersions() || rule.archives())
             .filter(rule -> !rule.tags().containsKey(Tier.TAG))
+            .toList();
+    Map<String, List<String>> idsByHarm =
+        harmful.stream()
             .collect(
                 Collectors.groupingBy(
                     BucketCheck::harm,
@@ -95,15 +120,22 @@ public record BucketCheck(Bucket bucket) {
       return new Assessment(
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(String.join(" ", reasons), Tier.TAG));
+              .formatted(String.join(" ", reasons), Tier.TAG),
+          harmful.stream().map(BucketCheck::fact).toList());
     }
-    List<String> differences = differences(rules);
+    Map<String, String> differences = differences(rules);
     return differences.isEmpty()
-        ? new Assessment(PASSED, "Lifecycle rules delete old snapshots and keep the newest.")
+        ? Assessment.passed("Lifecycle rules delete old snapshots and keep the newest.")
         : new Assessment(
             WARNING,
             "The bucket's lifecycle rules need fixing: %s.%s"
-                .formatted(String.join("; ", differences), APPLY));
+                .formatted(String.join("; ", differences.values()), APPLY),
+            differences.keySet());
+  }
+
+  private static String fact(LifecycleRule harmful) {
+    String versions = harmful.expiresCurrent() || harmful.archives() ? "current" : "noncurrent";
+    return "removes-%s:%s:%s".formatted(versions, harmful.id(), new TreeMap<>(harmful.tags()));
   }
 
   /** Says what a rule that ignores the retention tag would do, worded to follow "would". */
@@ -121,8 +153,9 @@ public record BucketCheck(Bucket bucket) {
             + (tags.isEmpty() ? "a snapshot" : snapshots);
   }
 
-  private List<String> differences(List<LifecycleRule> rules) {
-    List<String> differences = new ArrayList<>();
+  /** Returns the text of each difference from the template's rules, by its fact. */
+  private Map<String, String> differences(List<LifecycleRule> rules) {
+    Map<String, String> differences = new LinkedHashMap<>();
     Optional<RetentionDays> days = bucket.settings().retentionDays();
     for (Tier tier : Tier.values()) {
       List<LifecycleRule> own =
@@ -135,17 +168,23 @@ public record BucketCheck(Bucket bucket) {
         // Require a rule only for the hourly and manual tags. Only earlier versions of the function
         // set the other tiers' tags.
         if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
-          differences.add("no rule expires " + tier.tagValue() + " snapshots");
+          differences.put(
+              "no-expiration:" + tier.tagValue(),
+              "no rule expires " + tier.tagValue() + " snapshots");
         }
       } else if (!found.equals(expected)) {
-        differences.add(
+        differences.put(
+            "expiration-days:" + tier.tagValue() + ":" + found.get(),
             "%s snapshots expire after %s days, expected %s"
                 .formatted(tier.tagValue(), found.get(), expected.orElseThrow()));
       }
       if (found.isPresent() && !coverAll(own, LifecycleRule::expirationDays)) {
-        differences.add("only some " + tier.tagValue() + " snapshots expire");
+        differences.put(
+            "partial-expiration:" + tier.tagValue(),
+            "only some " + tier.tagValue() + " snapshots expire");
       } else if (found.isPresent() && !coverAll(own, LifecycleRule::noncurrentDays)) {
-        differences.add(
+        differences.put(
+            "no-noncurrent-expiration:" + tier.tagValue(),
             "no NoncurrentVersionExpiration rule covers all %s snapshots, so S3 keeps deleted versions forever"
                 .formatted(tier.tagValue()));
       }
@@ -153,18 +192,21 @@ public record BucketCheck(Bucket bucket) {
     shortest(rules, LifecycleRule::noncurrentDays)
         .filter(kept -> kept < NONCURRENT_DAYS)
         .ifPresent(kept ->
-            differences.add(
+            differences.put(
+                "noncurrent-days:" + kept,
                 "NoncurrentDays is %d, but must be at least %d to give you time to undelete a snapshot"
                     .formatted(kept, NONCURRENT_DAYS)));
     rules.stream()
         .filter(
             rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
         .forEach(rule ->
-            differences.add(
+            differences.put(
+                "removes-kept:" + rule.id(),
                 "the lifecycle rule '%s' deletes snapshots that you tagged to be kept"
                     .formatted(rule.id())));
     if (!coverAll(rules, LifecycleRule::abortDays)) {
-      differences.add(
+      differences.put(
+          "no-abort",
           "no AbortIncompleteMultipartUpload, so you pay for incomplete uploads from failed runs");
     }
     return differences;
@@ -191,28 +233,31 @@ public record BucketCheck(Bucket bucket) {
     StorageSettings settings = bucket.settings();
     String arn = "s3:::" + settings.bucket();
     String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
-    List<String> missing = new ArrayList<>();
+    Map<String, String> missing = new LinkedHashMap<>();
     if (!policy.deniesPlainHttp("s3:GetObject", snapshot)
         || !policy.deniesPlainHttp("s3:PutObject", snapshot)) {
-      missing.add("unencrypted (non-TLS) requests");
+      missing.put("plain-http", "unencrypted (non-TLS) requests");
     }
     if (!policy.deniesOverwriting(snapshot)) {
-      missing.add("overwriting snapshots");
+      missing.put("overwriting", "overwriting snapshots");
     }
     if (settings.onlyAdministratorsDelete()
         && !(policy.denies("s3:DeleteObjectVersion", snapshot)
             && policy.denies("s3:PutObjectTagging", snapshot)
             && policy.denies("s3:PutLifecycleConfiguration", arn))) {
-      missing.add("deletion by principals that aren't in the stack parameter AdministratorArns");
+      missing.put(
+          "deletion",
+          "deletion by principals that aren't in the stack parameter AdministratorArns");
     } else if (settings.onlyAdministratorsDelete()
         && !(policy.denies("s3:DeleteObjectTagging", snapshot)
             && policy.denies("s3:DeleteObjectVersionTagging", snapshot))) {
-      missing.add("removal of retention tags by non-administrators");
+      missing.put("tag-removal", "removal of retention tags by non-administrators");
     }
     return missing.isEmpty()
-        ? new Assessment(PASSED, "The bucket policy protects the snapshots.")
+        ? Assessment.passed("The bucket policy protects the snapshots.")
         : new Assessment(
             WARNING,
-            "The bucket policy doesn't deny " + String.join(" or ", missing) + "." + APPLY);
+            "The bucket policy doesn't deny " + String.join(" or ", missing.values()) + "." + APPLY,
+            missing.keySet());
   }
 }

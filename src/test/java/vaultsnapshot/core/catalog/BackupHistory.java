@@ -13,11 +13,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
@@ -28,10 +31,14 @@ import vaultsnapshot.template.ExampleStack;
 /**
  * Plays backups with a clock that the test sets. S3 applies the template's lifecycle rules at each
  * midnight. No snapshot may disappear before its time, and the audit at each noon may raise no
- * false alarm.
+ * false alarm. It must announce a decrease if, and only if, that decrease expires a daily, weekly
+ * or monthly snapshot.
  */
 final class BackupHistory {
   private static final Duration HALF_DAY = Duration.ofHours(12);
+  private static final Duration DELAY = Duration.ofDays(3);
+  private static final Pattern DECREASE =
+      Pattern.compile("was lowered from (\\S+) to (\\S+)\\. Starting at (\\S+),");
 
   private static final Map<String, Integer> EARLIER_RULES =
       Map.of("hourly", 2, "daily", 14, "weekly", 60, "monthly", 400, "manual", 90);
@@ -60,12 +67,17 @@ final class BackupHistory {
   /** The different texts with which audits have reported a decrease of RetentionDays. */
   final Set<String> decreaseAlerts = new HashSet<>();
 
-  /** When the first backup with the current settings ran. */
-  private Instant settingsUsedSince = Instant.MAX;
+  /** Each value of RetentionDays that backups have used, by the time of its first backup. */
+  private final TreeMap<Instant, String> used = new TreeMap<>();
+
+  /** When an audit last announced that a value of RetentionDays was lowered, by that value. */
+  private final Map<String, Instant> announced = new HashMap<>();
+
+  private Instant previousBackup = Instant.MIN;
 
   private int cluster;
 
-  private final DailyAudit audit = new DailyAudit();
+  private DailyAudit audit = new DailyAudit();
 
   /** Whether S3 has refused tags. Then the audit is right to miss some. */
   private boolean tagsWereRefused;
@@ -86,7 +98,6 @@ final class BackupHistory {
   /** Deploys the template with other days. */
   void setDays(String retentionDays) {
     settings = retentionDays;
-    settingsUsedSince = Instant.MAX;
     bucket.rules =
         RULES.computeIfAbsent(
             retentionDays, days -> ExampleStack.with(Map.of("RetentionDays", days)).expirations());
@@ -119,10 +130,11 @@ final class BackupHistory {
       metadata.put("cluster-change", "The cluster ID changed");
     }
     bucket.keys().stream()
+        .filter(key -> key.endsWith(".snap"))
         .max(String::compareTo)
         .ifPresent(key -> metadata.put("previous-key", key));
-    if (settingsUsedSince.isAfter(now)) {
-      settingsUsedSince = now;
+    if (used.isEmpty() || !used.lastEntry().getValue().equals(settings)) {
+      used.put(now, settings);
     }
     all.put(name.key(), new Stored(name, now, cluster));
     bucket.put(name.key(), now, metadata);
@@ -135,6 +147,10 @@ final class BackupHistory {
       tagsWereRefused = true;
     }
     bucket.tagged.forEach(this::requireUnpromised);
+    if (audits) {
+      bucket.tagged.forEach(this::requireAlertIfDecreaseExpires);
+    }
+    previousBackup = now;
     expiring.addAll(bucket.tagged);
     bucket.tagged.clear();
     return name.key();
@@ -189,42 +205,110 @@ final class BackupHistory {
     now = end;
   }
 
-  /** Runs an audit, and returns its problems except for timely alerts about a decrease. */
+  /** Returns how many problems of the last audit were new. */
+  int newProblems() {
+    return audit.newProblems();
+  }
+
+  /** Deletes the audit's records, except for the mark that shows that there were some. */
+  void loseAuditRecords() {
+    bucket.put(bucket.catalog(FakeBucket.SETTINGS).auditRecordKey(Instant.EPOCH), now, Map.of());
+    audit = new DailyAudit();
+  }
+
+  /** Runs an audit, and returns its problems except for justified alerts about a decrease. */
   List<String> audit() throws IOException, InterruptedException {
-    SnapshotCatalog catalog = bucket.catalog(FakeBucket.settings(settings));
-    boolean delayed =
-        catalog.listFolder().newestTime().minus(Duration.ofDays(3)).isBefore(settingsUsedSince);
     List<String> problems = new ArrayList<>();
-    for (String problem : audit.run(catalog, now)) {
-      (delayed && problem.contains("was lowered") ? decreaseAlerts : problems).add(problem);
+    int newAlerts = 0;
+    for (String problem : audit.run(bucket.catalog(FakeBucket.settings(settings)), now)) {
+      Matcher alert = DECREASE.matcher(problem);
+      if (alert.find()
+          && isJustified(alert.group(1), alert.group(2), Instant.parse(alert.group(3)))) {
+        announced.put(alert.group(1), now);
+        newAlerts += decreaseAlerts.add(problem) ? 1 : 0;
+      } else {
+        problems.add(problem);
+      }
     }
+    assertThat(audit.newProblems()).as("new problems at %s", now).isGreaterThanOrEqualTo(newAlerts);
     return problems;
   }
 
+  /** Returns whether the decrease is real, still pending, and expires a long-term snapshot. */
+  private boolean isJustified(String from, String to, Instant appliesAt) {
+    // Once the first snapshot of a month has expired, the next one takes its place.
+    TreeMap<String, Stored> remaining = new TreeMap<>(all);
+    remaining.keySet().retainAll(bucket.keys());
+    return to.equals(settings)
+        && used.containsKey(appliesAt.minus(DELAY))
+        && used.headMap(appliesAt.minus(DELAY)).containsValue(from)
+        && previousBackup.isBefore(appliesAt)
+        && remaining.keySet().stream()
+            .anyMatch(key -> losesLongTermPeriod(remaining, key, from, to, appliesAt));
+  }
+
+  /** Checks a snapshot that the current backup has tagged against each decrease that it applies. */
+  private void requireAlertIfDecreaseExpires(String key) {
+    for (Instant change : used.tailMap(used.firstKey(), false).keySet()) {
+      Instant appliesAt = change.plus(DELAY);
+      String from = used.lowerEntry(change).getValue();
+      if (appliesAt.isAfter(previousBackup)
+          && !appliesAt.isAfter(now)
+          && all.get(key).at().isBefore(change)
+          && keptUntil(all, key, from).isAfter(now)
+          && losesLongTermPeriod(all, key, from, used.get(change), appliesAt)) {
+        assertThat(announced.values())
+            .as("alerts before %s expired at %s, with the changes %s", key, now, used)
+            .anyMatch(change::isBefore);
+      }
+    }
+  }
+
+  private static boolean losesLongTermPeriod(
+      NavigableMap<String, Stored> known, String key, String from, String to, Instant appliesAt) {
+    // With these periods, only a daily, weekly or monthly snapshot is promised more than a day.
+    boolean isLongTerm =
+        promisedUntil(known, key, "1,9,9,9").isAfter(promisedUntil(known, key, "1,1,1,1"));
+    return isLongTerm
+        && keptUntil(known, key, from).isAfter(appliesAt)
+        && !keptUntil(known, key, to).isAfter(appliesAt);
+  }
+
+  /** Adds to the promise that the hourly period only starts with the next scheduled snapshot. */
+  private static Instant keptUntil(
+      NavigableMap<String, Stored> known, String key, String retentionDays) {
+    Duration hourly = Duration.ofDays(RetentionDays.parse(retentionDays).orElseThrow().hourly());
+    return ofKind(false, known.tailMap(key, false)).stream()
+        .limit(1)
+        .map(next -> next.at().plus(hourly))
+        .reduce(promisedUntil(known, key, retentionDays), BackupHistory::later);
+  }
+
   private void requireUnpromised(String key) {
-    assertThat(promisedUntil(key, settings))
+    assertThat(promisedUntil(all, key, settings))
         .as("%s may expire at %s, RetentionDays %s", key, now, settings)
         .isBeforeOrEqualTo(now);
   }
 
-  /** Follows the documented retention rules, with all snapshots that ever existed. */
-  private Instant promisedUntil(String key, String retentionDays) {
+  /** Follows the documented retention rules, given these snapshots. */
+  private static Instant promisedUntil(
+      NavigableMap<String, Stored> known, String key, String retentionDays) {
     RetentionDays days = RetentionDays.parse(retentionDays).orElseThrow();
-    Stored snapshot = all.get(key);
+    Stored snapshot = known.get(key);
     boolean manual = snapshot.name().manual();
-    List<Stored> newer = ofKind(manual, all.tailMap(key, false));
+    List<Stored> newer = ofKind(manual, known.tailMap(key, false));
     if (newer.size() < 3) {
       return Instant.MAX;
     }
     boolean atClusterChange =
-        Stream.of(all.lowerEntry(key), all.higherEntry(key))
+        Stream.of(known.lowerEntry(key), known.higherEntry(key))
             .anyMatch(near -> near != null && near.getValue().cluster() != snapshot.cluster());
     int kept = Math.max(atClusterChange ? days.longest() : 0, manual ? 90 : days.hourly());
     Instant promised = snapshot.at().plus(Duration.ofDays(kept));
     if (manual) {
       return promised;
     }
-    List<Stored> older = ofKind(false, all.headMap(key, false).descendingMap());
+    List<Stored> older = ofKind(false, known.headMap(key, false).descendingMap());
     for (Tier tier : List.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)) {
       Duration duration = Duration.ofDays(tier.days(days));
       LocalDate start = tier.periodStart(snapshot.day());

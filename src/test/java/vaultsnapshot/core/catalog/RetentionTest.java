@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.FakeBucket;
 
 /** Plays months and years of backups. {@link BackupHistory} checks each deletion. */
@@ -138,6 +139,15 @@ final class RetentionTest {
     assertThat(history.audit()).isEmpty();
   }
 
+  /** At the last audit, the snapshot was still among the newest. */
+  @Test
+  void expiryJustBeforeAnIncreaseIsNoDeletion() throws Exception {
+    BackupHistory history = new BackupHistory(0, "1,1,1,1");
+    history.backUp(Duration.ofHours(12), 5);
+    history.setDays("14,14,14,14");
+    assertThat(history.audit()).isEmpty();
+  }
+
   @Test
   void deletionOfAMonthlySnapshotThatNoAuditHasSeenIsReported() throws Exception {
     BackupHistory history = new BackupHistory(0, DEFAULT);
@@ -169,6 +179,107 @@ final class RetentionTest {
     history.backUp(DAY, 1);
     history.bucket.delete(history.all.firstKey(), history.now);
     assertThat(history.audit()).singleElement().asString().contains(history.all.firstKey());
+  }
+
+  @Test
+  void decreaseOfEqualPeriodsAlerts() throws Exception {
+    BackupHistory history = new BackupHistory(0, "365,365,365,365");
+    history.backUp(DAY, 60);
+    history.setDays("36,36,36,36");
+    history.backUp(DAY, 5);
+    assertThat(history.expiring).hasSizeGreaterThan(25);
+    assertThat(history.decreaseAlerts).hasSize(1);
+  }
+
+  @Test
+  void secondDecreaseAlertsAgain() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 100);
+    for (String days : List.of("2,14,60,80", "2,14,60,50")) {
+      history.setDays(days);
+      history.backUp(DAY, 1);
+      assertThat(history.newProblems()).isPositive();
+      history.backUp(DAY, 1);
+      assertThat(history.newProblems()).isZero();
+    }
+  }
+
+  /** The first is a monthly snapshot, and the second only an hourly one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"prod/20260101T003000Z.snap", "prod/20260101T083000Z.snap"})
+  void deletionAfterADecreaseOfEqualPeriodsThatLastedHoursIsReported(String key) throws Exception {
+    BackupHistory history = new BackupHistory(0, "90,90,90,90");
+    history.backUp(Duration.ofHours(8), 40);
+    history.setDays("9,9,9,9");
+    history.audit();
+    history.setDays("90,90,90,90");
+    history.backUp(Duration.ofHours(8), 1);
+    history.bucket.delete(key, history.now);
+
+    assertThat(history.audit()).singleElement().asString().contains("expired: " + key + ".");
+    SnapshotCatalog catalog = history.bucket.catalog(FakeBucket.settings("90,90,90,90"));
+    assertThat(Retention.of(catalog.list(), RetentionDays.parse("90,90,90,90").orElseThrow()))
+        .as("the tier is still that of the longest period")
+        .filteredOn(stay -> stay.name().key().equals("prod/20260201T003000Z.snap"))
+        .extracting(Retention.Stay::tier)
+        .containsExactly(Optional.of(Tier.HOURLY));
+  }
+
+  @Test
+  void deletionOfAMonthWithTheAuditsRecordsIsReportedOnce() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 40);
+    for (String key : List.copyOf(history.bucket.keys())) {
+      if (key.contains("202602")) {
+        history.bucket.delete(key, history.now);
+      }
+    }
+    history.loseAuditRecords();
+
+    List<String> problems = history.audit();
+
+    assertThat(problems)
+        .singleElement()
+        .asString()
+        .contains("expired: prod/20260201T003000Z.snap", "and 4 more");
+    assertThat(history.audit()).isEqualTo(problems);
+  }
+
+  /** It can reuse a bucket, which somebody may have cleaned up. */
+  @Test
+  void newStackReportsNoDeletion() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.audits = false;
+    history.backUp(DAY, 10);
+    history.bucket.delete(history.all.firstKey(), history.now);
+    assertThat(history.audit()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 5, 9})
+  void expiryUnderShorterPeriodsIsNoDeletionWithoutARecord(int daysSinceIncrease) throws Exception {
+    BackupHistory history = new BackupHistory(0, "1,2,2,3");
+    history.audits = false;
+    history.backUp(Duration.ofHours(4), 20);
+    history.setDays("7,30,90,400");
+    history.backUp(Duration.ofHours(4), daysSinceIncrease);
+    history.loseAuditRecords();
+    assertThat(history.audit()).isEmpty();
+  }
+
+  /** {@link BackupHistory} requires each alert that is due, and allows no other. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void randomChangesAlertExactlyIfLongTermSnapshotsExpire(int seed) throws Exception {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    BackupHistory history = new BackupHistory(seed, randomDays(random));
+    Duration interval = Duration.ofHours(List.of(12, 8, 24, 6, 24).get(seed % 5));
+    for (int change = 0; change < 30; change++) {
+      history.backUp(interval, 1 + random.nextInt(random.nextBoolean() ? 3 : 20));
+      history.setDays(randomDays(random));
+    }
+    assertThat(history.decreaseAlerts).isNotEmpty();
+    assertThat(history.expiring).isNotEmpty();
   }
 
   /** The audit advises to add missing rules. */
@@ -285,9 +396,12 @@ final class RetentionTest {
 
   private static String randomDays(Random random) {
     int[] choices = {1, 2, 3, 14, 30, 60, 90, 400};
+    if (random.nextInt(3) == 0) {
+      return "%1$d,%1$d,%1$d,%1$d".formatted(choices[random.nextInt(6)]);
+    }
     return "%d,%d,%d,%d"
         .formatted(
-            choices[random.nextInt(4)],
+            choices[random.nextInt(5)],
             choices[random.nextInt(8)],
             choices[random.nextInt(8)],
             choices[random.nextInt(8)]);

@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,16 +82,7 @@ final class AuditTest {
 
   @Test
   void allProblemsAreReportedAndNothingIsChanged() throws Exception {
-    damage(MONTHLY);
-    bucket.tag(snapshot(MONTHLY), Map.of("retention", "monthly"));
-    bucket.remove(receipt(DAILY));
-    bucket.tag(snapshot(NEWEST), Map.of("retention", "hourly"));
-    bucket.header(snapshot(WEEKLY), "x-amz-replication-status", "FAILED");
-    bucket.header(snapshot("20261104T020000Z"), "x-amz-storage-class", "GLACIER");
-    bucket.beginUpload(snapshot("20261101T060000Z"));
-    bucket.put("prod/20991231T000000Z.snap", new byte[] {1}, Map.of());
-    bucket.storedAt("prod/20991231T000000Z.snap", NOW);
-    bucket.expiring(2, 3, 60, 400);
+    causeManyProblems();
     int requests = bucket.requests("(PUT|POST|DELETE) .*").size();
 
     AuditReport report = audit(NOW.plus(Duration.ofDays(6)));
@@ -117,6 +114,113 @@ final class AuditTest {
         .as("the mark and the record")
         .hasSize(2)
         .allMatch(request -> request.startsWith("PUT prod/audit/"));
+  }
+
+  private void causeManyProblems() {
+    damage(MONTHLY);
+    bucket.tag(snapshot(MONTHLY), Map.of("retention", "monthly"));
+    bucket.remove(receipt(DAILY));
+    bucket.tag(snapshot(NEWEST), Map.of("retention", "hourly"));
+    bucket.header(snapshot(WEEKLY), "x-amz-replication-status", "FAILED");
+    bucket.header(snapshot("20261104T020000Z"), "x-amz-storage-class", "GLACIER");
+    bucket.beginUpload(snapshot("20261101T060000Z"));
+    bucket.put("prod/20991231T000000Z.snap", new byte[] {1}, Map.of());
+    bucket.storedAt("prod/20991231T000000Z.snap", NOW);
+    bucket.expiring(2, 3, 60, 400);
+  }
+
+  /** Returns the record of an audit that found a deletion and many other problems. */
+  private JsonObject auditManyProblems() throws Exception {
+    causeManyProblems();
+    snapshots.add(time("20261102T020000Z"));
+    bucket.delete(snapshot("20261102T020000Z"));
+    assertThat(audit(NOW.plus(Duration.ofDays(6))).newProblems()).isEqualTo(9);
+    String key = bucket.catalog().auditRecordKey(NOW.plus(Duration.ofDays(6)));
+    return Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
+  }
+
+  /** Replaces the record of {@link #auditManyProblems}, and runs the next audit. */
+  private AuditReport auditAfter(JsonObject record) throws Exception {
+    String key = bucket.catalog().auditRecordKey(NOW.plus(Duration.ofDays(6)));
+    bucket.put(key, record.toString().getBytes(UTF_8), Map.of());
+    AuditReport report = audit(NOW.plus(Duration.ofDays(7)));
+    assertThat(report.problems()).hasSize(9);
+    return report;
+  }
+
+  /**
+   * Returns the record that release 0.10 wrote after the steps of {@link #auditManyProblems}.
+   *
+   * @param current supplies the damaged snapshot's checksums, which differ in every run
+   */
+  private static JsonObject recordOfRelease10(JsonObject current) throws IOException {
+    Matcher checksums = Pattern.compile("\\(the SHA-256 .*?Don't").matcher(current.toString());
+    assertThat(checksums.find()).isTrue();
+    String stored = Files.readString(Path.of("src/test/resources/audit-record-0.10.json"));
+    return Json.object(checksums.pattern().matcher(stored).replaceAll(checksums.group()))
+        .orElseThrow();
+  }
+
+  @Test
+  void rewordedProblemsAreNotNew() throws Exception {
+    JsonObject record = auditManyProblems();
+    record.getAsJsonArray("problems").asList().replaceAll(_ -> new JsonPrimitive("other words"));
+    assertThat(auditAfter(record).newProblems()).isZero();
+  }
+
+  @Test
+  void problemsInARecordOfRelease10AreNotNew() throws Exception {
+    assertThat(auditAfter(recordOfRelease10(auditManyProblems())).newProblems()).isZero();
+  }
+
+  /** That release ignores unknown fields, and recognizes problems by their texts. */
+  @Test
+  void recordOnlyAddsCodesToThatOfRelease10() throws Exception {
+    JsonObject record = auditManyProblems();
+    assertThat(Json.objects(record, "codedProblems"))
+        .extracting(problem -> problem.get("code").getAsString())
+        .containsExactlyInAnyOrder(
+            "receipt-missing",
+            "snapshot-misdated",
+            "snapshot-archived",
+            "incomplete-upload",
+            "bucket-setting",
+            "snapshots-deleted",
+            "newest-tagged",
+            "snapshot-damaged",
+            "snapshot-not-replicated");
+    record.remove("codedProblems");
+    record.addProperty("toolVersion", recordOfRelease10(record).get("toolVersion").getAsString());
+    assertThat(record).isEqualTo(recordOfRelease10(record));
+  }
+
+  @Test
+  void codeOfALaterReleaseIsOnlyAnotherProblem() throws Exception {
+    JsonObject record = auditManyProblems();
+    Json.objects(record, "codedProblems").getFirst().addProperty("code", "from-the-future");
+    assertThat(auditAfter(record).newProblems()).isEqualTo(1);
+  }
+
+  @Test
+  void secondDeletionIsNew() throws Exception {
+    audit(NOW);
+    bucket.delete(snapshot(MONTHLY));
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).newProblems()).isEqualTo(1);
+    bucket.delete(snapshot(WEEKLY));
+    assertThat(audit(NOW.plus(Duration.ofDays(2))).newProblems()).isEqualTo(1);
+    assertThat(audit(NOW.plus(Duration.ofDays(3))).newProblems()).isZero();
+  }
+
+  @Test
+  void furtherFaultOfASettingIsNewButAPartialFixIsNot() throws Exception {
+    bucket.expiring(2, 3, 60, 400);
+    assertThat(audit(NOW).newProblems()).isEqualTo(1);
+    bucket.expiring(2, 3, 50, 400);
+    assertThat(audit(NOW.plusSeconds(60)).newProblems()).isEqualTo(1);
+    bucket.expiring(2, 14, 50, 400);
+    AuditReport report = audit(NOW.plusSeconds(120));
+    assertThat(report.problems()).hasSize(1);
+    assertThat(report.newProblems()).isZero();
   }
 
   @Test

@@ -15,11 +15,19 @@ import vaultsnapshot.core.telemetry.Log;
 public final class DailyAudit {
   private Optional<AuditRecord> previous = Optional.empty();
 
+  private int newProblems;
+
+  /** Returns how many problems of the last run were new. */
+  public int newProblems() {
+    return newProblems;
+  }
+
   /** Returns the problems. */
   public List<String> run(SnapshotCatalog catalog, Instant now)
       throws IOException, InterruptedException {
     ProblemList problems =
         new ProblemList(Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now));
+    previous.ifPresent(problems::markAsKnown);
     SnapshotListing folder = catalog.listFolder();
     RetentionCheck check =
         new RetentionCheck(
@@ -32,7 +40,7 @@ public final class DailyAudit {
     List<AuditRecord.Loss> losses = check.checkLosses(false);
     check.checkNewest();
     check.checkDecrease();
-    Map<String, String> tags = check.checkDue();
+    Map<String, Optional<String>> tags = check.checkDue();
     List<AuditRecord.AuditedSnapshot> snapshots =
         Audit.candidates(folder.snapshots(), previous).stream()
             .map(each -> each.audited().withTag(tags))
@@ -43,13 +51,15 @@ public final class DailyAudit {
                 now,
                 snapshots,
                 losses,
-                List.of(),
+                problems.texts(),
+                problems.coded(),
                 List.of(),
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(check.days().text())));
-    return problems.ids();
+    newProblems = problems.newCount();
+    return problems.texts();
   }
 }

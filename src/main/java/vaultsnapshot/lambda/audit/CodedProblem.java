@@ -1,0 +1,22 @@
+package vaultsnapshot.lambda.audit;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Identifies a problem from one audit to the next, whatever its wording.
+ *
+ * @param code the label of a {@link ProblemCode}. It is text, so that the record of a later release
+ *     stays readable after a rollback
+ * @param subject the S3 key, S3 prefix or bucket setting that has the problem
+ * @param facts what distinguishes it from other problems with this code and subject, such as the
+ *     keys of the deleted snapshots
+ */
+record CodedProblem(String code, String subject, List<String> facts) {
+  /** Returns whether {@code later} is the same problem, or what remains after a partial fix. */
+  boolean covers(CodedProblem later) {
+    return code.equals(later.code)
+        && subject.equals(later.subject)
+        && Set.copyOf(facts).containsAll(later.facts);
+  }
+}
