@@ -105,6 +105,16 @@ public record JsonPlan(JsonObject json) {
         .toList();
   }
 
+  /** Returns the members, policies and aliases that a change takes from what is at its path now. */
+  public List<String> removed(String path) {
+    return at(path, json, "changes")
+        .flatMap(each ->
+            Json.objects(each, each.has("comparedWithCurrent") ? "comparedWithCurrent" : "fields")
+                .stream())
+        .flatMap(field -> Json.texts(field, "removed").stream())
+        .toList();
+  }
+
   public int unchanged() {
     return json.get("unchanged").getAsInt();
   }

@@ -95,6 +95,6 @@ final class EntryStart {
       next = bytes[position++];
       length |= (long) (next & 0x7f) << shift;
     }
-    return position + Math.clamp(length, 0, Integer.MAX_VALUE);
+    return (long) position + Math.clamp(length, 0, Integer.MAX_VALUE);
   }
 }

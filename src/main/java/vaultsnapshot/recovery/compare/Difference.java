@@ -36,6 +36,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     command fail
  * @param writtenPaths the current paths of the items that the write changes, its own first. Empty
  *     if that is only the path in the plan
+ * @param comparedWithCurrent see {@link PlannedChange#comparedWithCurrent}
  */
 public record Difference(
     State state,
@@ -46,7 +47,8 @@ public record Difference(
     List<Note> problems,
     Set<Mark> marks,
     Optional<FormerVersion> formerVersion,
-    List<FullPath> writtenPaths) {
+    List<FullPath> writtenPaths,
+    Optional<List<FieldDiff>> comparedWithCurrent) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
@@ -116,7 +118,8 @@ public record Difference(
         List.of(),
         Set.of(),
         Optional.empty(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
@@ -176,19 +179,53 @@ public record Difference(
             problems,
             marks,
             formerVersion,
-            join(writtenPaths, paths));
+            join(writtenPaths, paths),
+            comparedWithCurrent);
   }
 
   public Difference superseding(Optional<FormerVersion> version) {
     return new Difference(
-        state, seen, fields, remarks, lost, problems, marks, version, writtenPaths);
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        problems,
+        marks,
+        version,
+        writtenPaths,
+        comparedWithCurrent);
+  }
+
+  /** Returns this difference with the comparison to an entity or group that the write replaces. */
+  public Difference replacing(Optional<List<FieldDiff>> comparison) {
+    return new Difference(
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        problems,
+        marks,
+        formerVersion,
+        writtenPaths,
+        comparison.or(() -> comparedWithCurrent));
   }
 
   public Difference marked(Mark mark) {
     Set<Mark> all = EnumSet.of(mark);
     all.addAll(marks);
     return new Difference(
-        state, seen, fields, remarks, lost, problems, all, formerVersion, writtenPaths);
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        problems,
+        all,
+        formerVersion,
+        writtenPaths,
+        comparedWithCurrent);
   }
 
   /**
@@ -251,6 +288,7 @@ public record Difference(
         path,
         action(),
         fields,
+        comparedWithCurrent,
         lost.isEmpty() ? remarks : join(remarks, lost),
         has(SideEffect.UNRECOGNIZED_RECORD) ? Optional.of(AccessChange.PLAIN) : access,
         pause,
@@ -283,12 +321,30 @@ public record Difference(
   private Difference withComparison(
       State state, long seen, List<FieldDiff> fields, List<Note> remarks) {
     return new Difference(
-        state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        problems,
+        marks,
+        formerVersion,
+        writtenPaths,
+        comparedWithCurrent);
   }
 
   private Difference withLossesAndProblems(List<Note> lost, List<Note> problems) {
     return new Difference(
-        state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        problems,
+        marks,
+        formerVersion,
+        writtenPaths,
+        comparedWithCurrent);
   }
 
   private static <T> List<T> join(List<T> first, List<T> second) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -130,6 +131,9 @@ public final class MountMerge {
     if (successor.isPresent() && !givesWay(successor.get())) {
       return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
+    if (successor.isPresent() && hasLaterWork(successor.get())) {
+      return leaveToSuccessor(item, old, successor.get());
+    }
     Optional<FullPath> blocker = findBlocker(old.mount(), successor);
     if (blocker.isPresent()) {
       return Merge.leaving(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
@@ -140,8 +144,7 @@ public final class MountMerge {
 
   /**
    * Returns whether a deleted mount may take its path back from the mount that is there now. It may
-   * if that mount is new and empty, or if the incident enabled it. In the second case, newer data
-   * isn't lost, because the plan only moves that mount aside.
+   * if that mount is new and empty, or if the incident enabled it.
    */
   private boolean givesWay(MountState successor) {
     return successor.isNewAndEmpty()
@@ -150,6 +153,23 @@ public final class MountMerge {
             .mount(successor.uuid())
             .filter(after -> after.path().equals(successor.path()))
             .isPresent();
+  }
+
+  /** Moving a mount aside deletes nothing, but clients would read the old values again. */
+  private static boolean hasLaterWork(MountState successor) {
+    return !successor.isNewAndEmpty() && !successor.laterChanges().isEmpty();
+  }
+
+  private static Merge leaveToSuccessor(ItemRef item, MountState old, MountState successor) {
+    boolean areBothKv = isKv(old) && isKv(successor);
+    return Merge.NOTHING.noting(
+        item,
+        areBothKv ? MergeSkipReason.NEW_KV_MOUNT_EDITED : MergeSkipReason.NEW_MOUNT_EDITED,
+        successor.laterChanges().stream().map(FullPath::text).toList());
+  }
+
+  private static boolean isKv(MountState state) {
+    return Set.of("kv", "generic").contains(state.mount().entry().type());
   }
 
   /**

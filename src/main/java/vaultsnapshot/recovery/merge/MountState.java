@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.merge;
 
+import java.util.List;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
@@ -9,8 +10,15 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
  * @param folder the mount's storage prefix
  * @param isNewAndEmpty whether the mount was enabled after the snapshot from before the incident,
  *     and contains no data
+ * @param laterChanges the items that were written or deleted after the incident. They are only
+ *     known for a current mount that could be moved aside
  */
-public record MountState(NamespacedMount mount, String folder, boolean isNewAndEmpty) {
+public record MountState(
+    NamespacedMount mount, String folder, boolean isNewAndEmpty, List<FullPath> laterChanges) {
+  public MountState(NamespacedMount mount, String folder, boolean isNewAndEmpty) {
+    this(mount, folder, isNewAndEmpty, List.of());
+  }
+
   public String uuid() {
     return mount.uuid();
   }

@@ -21,6 +21,13 @@ public enum MergeSkipReason implements Note.Code {
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
   SUCCESSOR_EDITED(Kind.CONFLICT),
+  /**
+   * The incident replaced a secrets engine, and the new one was written to afterwards. The details
+   * are the paths of those items.
+   */
+  NEW_MOUNT_EDITED(Kind.CONFLICT),
+  /** Like {@link #NEW_MOUNT_EDITED} for two KV engines, whose secrets can be combined. */
+  NEW_KV_MOUNT_EDITED(Kind.CONFLICT),
   /** The item's mount was disabled after the incident. The detail is the mount's old path. */
   ENGINE_DISABLED(Kind.CONFLICT),
   /** The item's mount is in another namespace now. The detail is the mount's old path. */
@@ -197,7 +204,9 @@ public enum MergeSkipReason implements Note.Code {
   /** Returns whether this reason's details are Vault paths. */
   public boolean hasPaths() {
     return switch (this) {
-      case ENGINE_DISABLED,
+      case NEW_MOUNT_EDITED,
+          NEW_KV_MOUNT_EDITED,
+          ENGINE_DISABLED,
           ENGINE_ELSEWHERE,
           NAME_TAKEN,
           ALIAS_TAKEN,

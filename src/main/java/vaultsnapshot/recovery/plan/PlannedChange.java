@@ -9,6 +9,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Everything that a plan writes at one path.
  *
+ * @param comparedWithCurrent how a recovered entity or group differs from the one that it replaces.
+ *     Its {@code fields} describe it as a new item instead, because saved plans depend on that
  * @param notes the write's side effects, and what it leaves out
  * @param access how the change affects who can log in or what they can do, or empty if it affects
  *     neither
@@ -27,6 +29,7 @@ public record PlannedChange(
     FullPath path,
     Action action,
     List<FieldDiff> fields,
+    Optional<List<FieldDiff>> comparedWithCurrent,
     List<Note> notes,
     Optional<AccessChange> access,
     boolean pause,
@@ -50,6 +53,7 @@ public record PlannedChange(
         path,
         action,
         fields,
+        Optional.empty(),
         notes,
         access,
         pause,
@@ -67,6 +71,11 @@ public record PlannedChange(
     REPLACE,
     MOVE,
     DELETE
+  }
+
+  /** Returns how the path will differ from what is there now. */
+  public List<FieldDiff> edits() {
+    return comparedWithCurrent.orElse(fields);
   }
 
   /** Returns whether the write destroys a value, a key or leases that Vault can't bring back. */
@@ -108,18 +117,27 @@ public record PlannedChange(
   public PlannedChange noting(List<Note> more) {
     return more.isEmpty()
         ? this
-        : copy(Stream.concat(notes.stream(), more.stream()).distinct().toList(), writeTimes);
+        : copy(
+            comparedWithCurrent,
+            Stream.concat(notes.stream(), more.stream()).distinct().toList(),
+            writeTimes);
   }
 
   public PlannedChange with(WriteTimes times) {
-    return times.equals(writeTimes) ? this : copy(notes, times);
+    return times.equals(writeTimes) ? this : copy(comparedWithCurrent, notes, times);
   }
 
-  private PlannedChange copy(List<Note> notes, WriteTimes times) {
+  public PlannedChange replacing(Optional<List<FieldDiff>> comparison) {
+    return copy(comparison, notes, writeTimes);
+  }
+
+  private PlannedChange copy(
+      Optional<List<FieldDiff>> comparison, List<Note> notes, WriteTimes times) {
     return new PlannedChange(
         path,
         action,
         fields,
+        comparison,
         notes,
         access,
         pause,
@@ -132,10 +150,12 @@ public record PlannedChange(
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
   PlannedChange and(PlannedChange other) {
+    List<FieldDiff> edits = Stream.concat(edits().stream(), other.edits().stream()).toList();
     return new PlannedChange(
             path,
             action == other.action ? action : Action.REPLACE,
             Stream.concat(fields.stream(), other.fields.stream()).toList(),
+            comparedWithCurrent.or(other::comparedWithCurrent).map(_ -> edits),
             notes,
             access.or(other::access),
             pause || other.pause,

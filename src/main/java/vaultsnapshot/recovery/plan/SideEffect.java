@@ -161,6 +161,8 @@ public enum SideEffect implements Note.Code {
    * path is where it is moved to.
    */
   MOVES_MOUNT_ASIDE,
+  /** Lists what moves away with that mount. The note's values are relative to the mount. */
+  MOVES_ITEMS_ASIDE,
   /** The mount moves back to its original path. The note's path is its current path. */
   MOVES_MOUNT,
   /** Moving the mount revokes its leases and tokens. The note's value is their number, if known. */

@@ -110,6 +110,7 @@ final class ReviewedFacts {
         // instead. This also applies to files from version 0.3.0.
         && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
         && coversFields(listed, fresh)
+        && coversReplacement(listed, fresh)
         && fresh.notes().stream()
             .allMatch(note ->
                 note.code() instanceof SideEffect
@@ -145,6 +146,25 @@ final class ReviewedFacts {
         .allMatch(field ->
             byName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(seen -> includes(seen, field)));
+  }
+
+  private static boolean coversReplacement(PlannedChange listed, PlannedChange fresh) {
+    if (listed.comparedWithCurrent().isPresent()) {
+      return fresh.edits().stream()
+          .allMatch(field ->
+              listed.edits().stream()
+                  .anyMatch(seen -> seen.name().equals(field.name()) && includes(seen, field)));
+    }
+    // Files from before version 0.11 have no comparison. They show what is added, and their MAC
+    // covers the settings, but they name no member, group or alias that goes.
+    return fresh.comparedWithCurrent().orElse(List.of()).stream()
+        .noneMatch(ReviewedFacts::removesLink);
+  }
+
+  private static boolean removesLink(FieldDiff field) {
+    return field instanceof FieldDiff.Members list
+        && !list.name().equals("policies")
+        && !list.removed().isEmpty();
   }
 
   private static boolean includes(FieldDiff listed, FieldDiff fresh) {

@@ -139,6 +139,10 @@ public final class Incident {
     SnapshotMounts second = new SnapshotMounts(to);
     this.after =
         touched.readFrom(second, Map.of()).withSecrets(touched.readSecrets(second, _ -> true));
+    // Without an end, nothing counts as later work, even if it is written while the plan is shown.
+    if (!endsNow) {
+      touched.addSuccessors(second);
+    }
   }
 
   private void requireSameCluster(OpenSnapshot other) throws IOException {

@@ -74,6 +74,8 @@ final class MountRoute {
         NamespacedMount aside = successor.at(freePath(successor));
         movedAside.put(successor.uuid(), aside.entry().path());
         remarks.add(SideEffect.MOVES_MOUNT_ASIDE.about(aside.path()));
+        remarks.addAll(
+            SideEffect.MOVES_ITEMS_ASIDE.ifAny(new MountContents(fresh, successor).items()));
       }
     }
     PauseContent content =
@@ -111,9 +113,11 @@ final class MountRoute {
    * old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
-    return MOVABLE.contains(successor.entry().type())
-        && successor.entry().isSelfContained()
-        && fresh.countLeases(successor) == 0;
+    return hasMovableType(successor) && fresh.countLeases(successor) == 0;
+  }
+
+  static boolean hasMovableType(NamespacedMount mount) {
+    return MOVABLE.contains(mount.entry().type()) && mount.entry().isSelfContained();
   }
 
   /**

@@ -51,6 +51,10 @@ final class TouchedItems {
   private final Set<String> partKeys = new HashSet<>();
   private final Set<String> identityFolders = new HashSet<>();
   private boolean hasQuotas;
+
+  /** What the incident left in each mount that took a deleted mount's path, by UUID. */
+  private final Map<String, MountContents> successors = new HashMap<>();
+
   private final Set<String> policyFolders = new HashSet<>();
 
   /**
@@ -104,6 +108,38 @@ final class TouchedItems {
       }
     }
     itemFolders.addAll(policyFolders);
+  }
+
+  /**
+   * Remembers the contents of the mounts that replace deleted ones, to notice later work in them.
+   *
+   * @param after the snapshot from after the incident
+   */
+  void addSuccessors(SnapshotMounts after) throws IOException {
+    Set<FullPath> freed = new HashSet<>();
+    for (NamespacedMount old : older.all()) {
+      if (after.byUuid(old.uuid()).isEmpty()) {
+        freed.add(old.path());
+      }
+    }
+    for (NamespacedMount mount : after.all()) {
+      boolean isNew = older.byUuid(mount.uuid()).isEmpty();
+      if (isNew && freed.contains(mount.path()) && MountRoute.hasMovableType(mount)) {
+        successors.put(mount.uuid(), new MountContents(after, mount));
+      }
+    }
+  }
+
+  private List<FullPath> laterChanges(SnapshotMounts mounts, NamespacedMount mount)
+      throws IOException {
+    MountContents afterIncident = successors.get(mount.uuid());
+    if (afterIncident == null) {
+      return List.of();
+    }
+    return new MountContents(mounts, mount)
+        .changesSince(afterIncident, mounts.snapshot().takenAt()).stream()
+            .map(mount.path()::resolve)
+            .toList();
   }
 
   void add(RecordName source, Set<String> ids) {
@@ -162,7 +198,8 @@ final class TouchedItems {
           older.byUuid(mount.uuid()).isEmpty()
               && !mount.entry().isPermanent()
               && mounts.home(mount).isEmpty(mount.entry());
-      mounted.put(mount.uuid(), new MountState(mount, folder, isNewAndEmpty));
+      mounted.put(
+          mount.uuid(), new MountState(mount, folder, isNewAndEmpty, laterChanges(mounts, mount)));
       if (identityFolders.contains(folder)) {
         identities.put(folder, IdentityStore.read(snapshot, folder));
       }

@@ -2,7 +2,10 @@ package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.merge.Revert;
@@ -10,6 +13,8 @@ import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
@@ -37,6 +42,8 @@ record UndoRouter(
         new IdentityRemarks(
             states, new RecordNames(older.snapshot()), new RecordNames(fresh.snapshot()));
 
+    Map<String, IdentityStore> afterwards = identitiesAfter(wanted);
+
     List<PlannedWrite> writes = new ArrayList<>();
     for (Revert write : wanted) {
       writes.add(
@@ -44,7 +51,7 @@ record UndoRouter(
             case Revert.WholeMount mount -> mounts.plan(mount);
             case Revert.Move move -> mounts.plan(move);
             case Revert.Item item -> items.plan(item, false);
-            case Revert.EntityOrGroup identity -> plan(identity, records, remarks);
+            case Revert.EntityOrGroup identity -> plan(identity, records, remarks, afterwards);
             case Revert.KvSecret secret -> api.plan(secret);
             case Revert.Settings settings -> ApiRoute.plan(settings);
             case Revert.Quota quota -> ApiRoute.plan(quota);
@@ -54,11 +61,31 @@ record UndoRouter(
     return writes;
   }
 
+  /** Returns the entities and groups after these writes, by their mount's storage prefix. */
+  private Map<String, IdentityStore> identitiesAfter(List<Revert> wanted) {
+    Map<String, List<IdentityChange>> changes = new HashMap<>();
+    for (Revert write : wanted) {
+      if (write instanceof Revert.EntityOrGroup identity) {
+        changes
+            .computeIfAbsent(identity.mount().folder(), _ -> new ArrayList<>())
+            .add(identity.asChange(""));
+      }
+    }
+    Map<String, IdentityStore> stores = new HashMap<>();
+    changes.forEach((folder, all) -> stores.put(folder, states.now.identitiesIn(folder).with(all)));
+    return stores;
+  }
+
   private static PlannedWrite plan(
-      Revert.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
+      Revert.EntityOrGroup write,
+      IdentityRecords records,
+      IdentityRemarks remarks,
+      Map<String, IdentityStore> afterwards) {
+    IdentityStore store = Objects.requireNonNull(afterwards.get(write.mount().folder()));
     Difference difference =
         remarks
             .of(write)
+            .replacing(remarks.ofReplacement(write, store))
             .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
             .plus(
                 Difference.State.MISSING,

@@ -115,6 +115,25 @@ public final class IdentityRemarks {
         .toList();
   }
 
+  /**
+   * Compares a recreated entity or group with the one that it replaces, if there is one.
+   *
+   * @param afterwards the entities and groups after all of the run's writes
+   */
+  public Optional<List<FieldDiff>> ofReplacement(
+      Revert.EntityOrGroup write, IdentityStore afterwards) {
+    Optional<Identity> original = afterwards.get(write.item().id());
+    if (write.expected().isPresent() || original.isEmpty()) {
+      return Optional.empty();
+    }
+    IdentityStore now = states.now.identitiesIn(write.mount().folder());
+    return now.namesakeOf(original.get())
+        .filter(current -> afterwards.get(current.id()).isEmpty())
+        .map(current ->
+            new IdentityReplacement(now, afterwards)
+                .compare(current, original.get(), this::showAlias));
+  }
+
   private List<Note> lostPolicies(Identity removed, Revert.EntityOrGroup write) {
     List<String> kept =
         states

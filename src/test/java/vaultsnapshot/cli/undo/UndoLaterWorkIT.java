@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +136,33 @@ final class UndoLaterWorkIT {
   }
 
   @Test
+  void policyThatItsOwnerHasRepairedAndExtendedIsNoConflict() {
+    String path = "sys/policies/acl/repaired";
+    vault.enable("repaired", "kv1");
+    List.of("old", "bad", "new").forEach(name -> vault.write("repaired/" + name, "{'a':'b'}"));
+    vault.write(path, readRules("old"));
+    String[] incident = around(() -> vault.write(path, readRules("bad")));
+
+    // The bad rule's text is gone, but its path still grants access.
+    vault.write(path, readRules("bad", "old").replaceFirst("read", "read\",\"list"));
+    assertThat(undo(incident, 3).codes(path)).contains(MergeSkipReason.EDITED_LATER);
+    vault.write(path, readRules("new", "old"));
+    assertThat(undo(incident, 0).changes()).isEmpty();
+
+    vault.write("auth/userpass/users/owner", "{'password':'secret','token_policies':'repaired'}");
+    JsonObject login = vault.logIn("auth/userpass/login/owner", "{'password':'secret'}");
+    assertThat(List.of("old", "bad", "new"))
+        .map(name -> vault.mayRead(login, "repaired/" + name))
+        .containsExactly(true, false, true);
+  }
+
+  private static String readRules(String... secrets) {
+    return Stream.of(secrets)
+        .map("path \"repaired/%s\" { capabilities = [\"read\"] }"::formatted)
+        .collect(Collectors.joining(" ", "{'policy':'", "'}"));
+  }
+
+  @Test
   void partOfADeletedEngineDestroysNoLaterValue() {
     vault.enable("pay", "kv1");
     List.of("pay/app/db", "pay/other").forEach(path -> vault.write(path, "{'a':'old'}"));
@@ -144,7 +173,9 @@ final class UndoLaterWorkIT {
         });
     vault.write("pay/app/db", "{'a':'later'}");
 
-    output(vault.undo(with(incident, "--path", "pay/app/")), 0);
+    output(vault.undo(with(incident, "--path", "pay/app/")), 3);
+    assertThat(vault.read("pay/app/db", "a")).isEqualTo("later");
+    output(vault.undo(incident[0], "--path", "pay/app/"), 0);
 
     assertThat(vault.read("pay/app/db", "a")).isEqualTo("old");
     assertThat(vault.read("pay-replaced/app/db", "a")).isEqualTo("later");

@@ -225,6 +225,7 @@ public record Judge(
   private boolean hasOnlyMovedAside(Thing present, Thing result) {
     return isQuotaOfEmptySuccessor(present)
         || (hasOriginalInItsPlace(present)
+            && !hasLaterWorkIn(present.id())
             && String.valueOf(valueOf(result, "name")).contains("-replaced")
             && fieldsOf(present, result)
                 .allMatch(field ->
@@ -348,6 +349,16 @@ public record Judge(
             : lastPart(other).equals(lastPart(thing)));
   }
 
+  private boolean hasLaterWorkIn(String engine) {
+    return now.containsKey(engine)
+        && !isEmpty(now.get(engine))
+        && allIds().stream()
+            .map(this::first)
+            .filter(item -> item.needs().contains(engine) && !item.isLink())
+            .filter(item -> item.kind() != Kind.TUNING && item.kind() != Kind.QUOTA)
+            .anyMatch(item -> !isSame(to.get(item.id()), now.get(item.id())));
+  }
+
   private static String lastPart(Thing thing) {
     return thing.path().substring(thing.path().lastIndexOf('/'));
   }
@@ -356,6 +367,7 @@ public record Judge(
   private boolean isUntouchedSuccessor(String id) {
     return !from.containsKey(id)
         && isSameSettings(to.get(id), now.get(id))
+        && !hasLaterWorkIn(id)
         && allIds().stream()
             .filter(other -> first(other).isLink())
             .filter(link ->

@@ -19,6 +19,12 @@ public record PlanCoverage(
     Map<String, Thing> after) {
 
   public List<String> findFaults() {
+    return Stream.concat(
+            findUnlisted().stream(), new LossCoverage(plans, now, after).findFaults().stream())
+        .toList();
+  }
+
+  private List<String> findUnlisted() {
     return Stream.concat(now.values().stream(), after.values().stream())
         .filter(
             thing -> hasChanged(thing.id()) && plans.stream().noneMatch(plan -> isIn(plan, thing)))

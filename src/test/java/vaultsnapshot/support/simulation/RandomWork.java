@@ -121,6 +121,42 @@ public final class RandomWork {
     }
   }
 
+  /**
+   * Deletes a mount, group, entity or role, and creates it again, as Terraform does. Returns the
+   * work that someone then does in the new one.
+   */
+  public Runnable replaceSomething() {
+    return switch (random.nextInt(4)) {
+      case 0 -> replaceEngine(pick(List.of("plain/", "secret/", "transit/", "pki/")));
+      case 1 -> {
+        String path = "identity/group/name/" + pick(GROUPS);
+        createAgain(
+            path,
+            "{'policies':'%s','member_entity_ids':'%s'}"
+                .formatted(policies(), someIds("entity", PEOPLE)));
+        yield () -> write(path, "{'member_entity_ids':'%s'}", someIds("entity", PEOPLE));
+      }
+      case 2 -> {
+        String path = "identity/entity/name/" + pick(PEOPLE);
+        createCopy("entity", path);
+        yield () -> oneOf(this::addAlias, () -> write(path, "{'policies':'%s'}", policies()));
+      }
+      default -> {
+        String path = engine("approle") + "role/" + pick(TWO);
+        createAgain(path, "{'token_policies':'%s'}".formatted(policies()));
+        yield () -> write(path, "{'token_policies':'%s'}", policies());
+      }
+    };
+  }
+
+  private Runnable replaceEngine(String path) {
+    String type = MOUNTS.get(path);
+    disable(engine(type));
+    enable(path, type);
+    fill(path, type);
+    return () -> fill(path, type);
+  }
+
   private void oneOf(Runnable... steps) {
     pick(List.of(steps)).run();
   }

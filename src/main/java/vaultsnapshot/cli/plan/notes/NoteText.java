@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.plan.notes;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -8,6 +9,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -15,6 +17,7 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * Renders a note of a plan, which has only a code, paths and values, as a message. Also has helpers
@@ -31,6 +34,8 @@ public record NoteText(
     FullPath item,
     List<FullPath> peers,
     Note note) {
+  private static final int MAX_LISTED = 10;
+
   public NoteText(PlanReport.Operation operation, Suggestions suggest, FullPath item, Note note) {
     this(operation, suggest, item, List.of(item), note);
   }
@@ -129,6 +134,36 @@ public record NoteText(
 
   String values() {
     return SafeText.words(note.values());
+  }
+
+  String firstValues() {
+    return firstOf(note.values().stream().map(SafeText::word).toList());
+  }
+
+  String firstPaths() {
+    return firstOf(note.paths().stream().map(suggest::path).toList());
+  }
+
+  private static String firstOf(List<String> words) {
+    String first = words.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
+    int others = words.size() - MAX_LISTED;
+    return others <= 0 ? first : "%s (and %d more)".formatted(first, others);
+  }
+
+  /**
+   * Ends a sentence with the command that renames the note's entity or group, if there is one that
+   * works. Vault renames them only by their ID.
+   */
+  String renameIdentity() {
+    Optional<IdentityPath> named = IdentityPath.byName(item.text());
+    if (named.isEmpty() || peers.size() != 1 || !UrlPaths.worksInCommand(item.text())) {
+      return ".";
+    }
+    IdentityPath identity = named.get();
+    String read = vault("read -field=id", ownPath()).strip();
+    String byId = suggest.path(new FullPath(identity.mount() + identity.kind() + "/id/"));
+    String name = SafeText.word("name=" + identity.name().orElseThrow() + "-new");
+    return ":" + vault("write", "%s\"$(%s)\" %s".formatted(byId, read, name));
   }
 
   /**

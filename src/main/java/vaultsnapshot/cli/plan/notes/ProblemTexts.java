@@ -130,7 +130,9 @@ final class ProblemTexts {
           "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
               .formatted(note.paths());
       case IDENTITY_RECREATED ->
-          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one first. To replace the new one with the original, "
+          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one, and then repeat this command"
+              + note.renameIdentity()
+              + "\nTo replace the new one with the original, "
               + note.recover(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";

@@ -33,6 +33,9 @@ public final class ReasonTexts {
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
           "it was deleted and recreated in the period being undone, and edited since; reverting it would lose that edit";
+      case NEW_MOUNT_EDITED, NEW_KV_MOUNT_EDITED ->
+          "it was replaced by a new mount in the period being undone, and reverting it would hide later changes to "
+              + note.firstPaths();
       case ENGINE_DISABLED -> "its mount was disabled after the period being undone";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
@@ -186,6 +189,10 @@ public final class ReasonTexts {
           "To revert it anyway, and let those certificates log in again, "
               + note.recover(Flag.OVERWRITE);
       case TRIMMED -> "To recover those versions as a separate key, " + note.copy("-untrimmed");
+      case NEW_MOUNT_EDITED -> replaceMount(note);
+      case NEW_KV_MOUNT_EDITED ->
+          "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
+              .formatted(suggest.recover(own -> own.recoverOnly(items)), replaceMount(note));
       case ENGINE_DISABLED ->
           "To recover the mount anyway, " + suggest.undoUpToNow(note.note().paths());
       // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
@@ -206,7 +213,8 @@ public final class ReasonTexts {
       // policy refers to its new ID, so the user must remove those references first.
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
           (WantedPath.of(note.item().text()).isIdentity()
-                  ? "To revert it anyway, remove any references to the new one, and "
+                  ? "To keep both, rename the new one, and then repeat this command%s\nTo revert it anyway, remove any references to the new one, and "
+                      .formatted(note.renameIdentity())
                   : note.item().text().matches("(.*/)?auth/.+/")
                       ? "To revert it anyway, move or disable the new auth method, and "
                       : ANYWAY)
@@ -219,6 +227,11 @@ public final class ReasonTexts {
               + suggest.undoUpToNow(items);
       default -> ANYWAY + suggest.undoUpToNow(items);
     };
+  }
+
+  private static String replaceMount(NoteText note) {
+    return "To recover the original mount anyway, and move the new one aside, "
+        + note.suggest().undoUpToNow(note.peers());
   }
 
   /**

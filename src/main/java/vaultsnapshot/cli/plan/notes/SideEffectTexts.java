@@ -98,6 +98,8 @@ final class SideEffectTexts {
       case REPLACES_EMPTY_MOUNT ->
           "replaces the current, empty %s mount and its settings".formatted(note.values());
       case MOVES_MOUNT_ASIDE -> "the current mount moves to " + note.paths();
+      case MOVES_ITEMS_ASIDE ->
+          "clients no longer find these current items here: " + note.firstValues();
       case MOVES_MOUNT -> "moves back from " + note.paths();
       case REVOKES_LEASES ->
           "revokes its leases and tokens"

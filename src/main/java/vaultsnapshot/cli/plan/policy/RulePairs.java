@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.recovery.snapshot.products.PolicyFormatter;
 
 /**
  * Puts the old and the new version of each policy rule next to each other, so that even the first
@@ -28,7 +29,6 @@ final class RulePairs {
   private static final int MAX_VALUES = 10;
 
   private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";
-  private static final Pattern PATH = Pattern.compile("(?:\\w+ )?" + STRING);
   private static final Pattern VALUE = Pattern.compile(STRING + "|[\\w.+-]++");
 
   /**
@@ -48,7 +48,7 @@ final class RulePairs {
   static List<String> of(List<String> removed, List<String> added) {
     Map<String, Deque<Integer>> addedByPath = new HashMap<>();
     for (int i = 0; i < added.size(); i++) {
-      Optional<String> path = pathOf(added.get(i));
+      Optional<String> path = PolicyFormatter.pathOf(added.get(i));
       if (path.isPresent()) {
         addedByPath.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
       }
@@ -56,7 +56,8 @@ final class RulePairs {
     List<String> lines = new ArrayList<>();
     BitSet paired = new BitSet();
     for (String old : removed) {
-      Optional<Integer> partner = pathOf(old).map(addedByPath::get).map(Deque::poll);
+      Optional<Integer> partner =
+          PolicyFormatter.pathOf(old).map(addedByPath::get).map(Deque::poll);
       if (partner.isPresent()) {
         paired.set(partner.get());
         String wanted = added.get(partner.get());
@@ -70,11 +71,6 @@ final class RulePairs {
       lines.add("+ " + added.get(i));
     }
     return lines;
-  }
-
-  private static Optional<String> pathOf(String rule) {
-    Matcher path = PATH.matcher(rule);
-    return path.lookingAt() ? Optional.of(path.group()) : Optional.empty();
   }
 
   private static String withoutCommonValues(String rule, String other) {

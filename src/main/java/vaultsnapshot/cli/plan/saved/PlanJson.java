@@ -65,6 +65,9 @@ public record PlanJson(PlanReport report) {
             "pause",
             change.pause());
     put(json, "fields", change.fields(), PlanJson::field);
+    change
+        .comparedWithCurrent()
+        .ifPresent(edits -> put(json, "comparedWithCurrent", edits, PlanJson::field));
     putIfAny(json, "notes", change.notes(), note -> note("code", change.path(), note));
     putIfAny(
         json,

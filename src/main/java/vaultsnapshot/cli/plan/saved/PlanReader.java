@@ -50,6 +50,7 @@ public final class PlanReader {
       boolean irreversible,
       boolean pause,
       List<JsonObject> fields,
+      Optional<List<JsonObject>> comparedWithCurrent,
       List<Noted> notes,
       List<Instant> writtenOutside,
       List<Instant> writtenAt,
@@ -121,22 +122,23 @@ public final class PlanReader {
 
   private static PlannedChange change(Change change) {
     return new PlannedChange(
-        new FullPath(change.path()),
-        change.action(),
-        fields(change.fields()),
-        notes(change.notes()).stream()
-            .filter(note ->
-                change.irreversible()
-                    || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
-            .toList(),
-        change.access()
-            ? Optional.of(new AccessChange(change.attachments(), change.secretIds()))
-            : Optional.empty(),
-        change.pause(),
-        change.writtenOutside().isEmpty()
-            ? new WriteTimes(change.writtenAt(), false)
-            : new WriteTimes(change.writtenOutside(), true),
-        0);
+            new FullPath(change.path()),
+            change.action(),
+            fields(change.fields()),
+            notes(change.notes()).stream()
+                .filter(note ->
+                    change.irreversible()
+                        || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
+                .toList(),
+            change.access()
+                ? Optional.of(new AccessChange(change.attachments(), change.secretIds()))
+                : Optional.empty(),
+            change.pause(),
+            change.writtenOutside().isEmpty()
+                ? new WriteTimes(change.writtenAt(), false)
+                : new WriteTimes(change.writtenOutside(), true),
+            0)
+        .replacing(change.comparedWithCurrent().map(PlanReader::fields));
   }
 
   private static List<Skip> skips(List<Skipped> entries) {

@@ -43,6 +43,10 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
    */
   private static final int MAX_SHARED_REASONS = 3;
 
+  /** The notes that a replacement's comparison with the current item would repeat. */
+  private static final Set<Note.Code> PART_OF_COMPARISON =
+      Set.of(SideEffect.LOSES_POLICIES, SideEffect.JOINS_GROUPS, SideEffect.REGAINS_SUBGROUPS);
+
   private enum Risk {
     IRREVERSIBLE,
     NEEDS_BACKUP,
@@ -219,7 +223,7 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
         marker,
         typed(change.path()),
         change.pause(),
-        change.fields(),
+        change.edits(),
         Times.written(change.writeTimes().all(), report),
         () -> notesOf(change));
   }
@@ -235,10 +239,11 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
     if (change.access().isPresent() && change.isIrreversible()) {
       notes.add("access change");
     }
-    change
-        .notes()
-        .forEach(note ->
-            notes.add(new NoteText(report, change.path(), withoutHeaderDate(note)).inRow()));
+    for (Note note : change.notes()) {
+      if (change.comparedWithCurrent().isEmpty() || !PART_OF_COMPARISON.contains(note.code())) {
+        notes.add(new NoteText(report, change.path(), withoutHeaderDate(note)).inRow());
+      }
+    }
     change
         .access()
         .ifPresent(

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -13,6 +14,8 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 enum ShortenedPlanRisk {
   OUTSIDE("Also reverts writes outside your times"),
   SEVERAL_WRITES("Reverts more than one write"),
+  MOVED_ITEMS("Moves current items aside"),
+  REPLACED_IDENTITIES("Takes away what the current entity or group has"),
   CREDENTIALS("Replaces current passwords or keys"),
   SECRET_IDS("Makes secret IDs valid again"),
   DESTROYED_VALUES("Brings back destroyed values"),
@@ -29,6 +32,11 @@ enum ShortenedPlanRisk {
       case OUTSIDE -> change.writeTimes().arePartlyOutside(window);
       case SEVERAL_WRITES ->
           change.has(SideEffect.REVERTS_WRITES) || change.writeTimes().all().size() > 1;
+      case MOVED_ITEMS -> change.has(SideEffect.MOVES_ITEMS_ASIDE);
+      case REPLACED_IDENTITIES ->
+          change.comparedWithCurrent().orElse(List.of()).stream()
+              .anyMatch(
+                  field -> field instanceof FieldDiff.Members list && !list.removed().isEmpty());
       case CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
       case SECRET_IDS -> change.revivesSecretIds();
       case DESTROYED_VALUES -> change.has(SideEffect.FROM_DESTROYED_VERSION);

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -168,6 +169,10 @@ final class IdentityDecisions {
                       ? part.remarks()
                       : List.of(SideEffect.TAKES_ALIAS.note(write.expected().orElseThrow().name())))
               .plus(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
+              .replacing(
+                  keepsIds
+                      ? remarks.ofReplacement(write, merge.merged().afterwards())
+                      : Optional.empty())
               .seeing(part.seen());
     }
     List<Identity> groups =

@@ -184,7 +184,7 @@ public final class Identity {
     return kind == Kind.INTERNAL_GROUP ? storedMembers() : List.of();
   }
 
-  List<String> storedMembers() {
+  public List<String> storedMembers() {
     return isGroup() ? stored.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 

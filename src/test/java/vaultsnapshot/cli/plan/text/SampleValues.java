@@ -71,7 +71,7 @@ record SampleValues(List<String> names) {
           case "gains-alias-members", "loses-alias-members", "regains-alias-members" -> "ENTITIES";
           case "whole-mount", "replaces-empty-mount" -> "TYPE";
           case "loses-policies" -> "POLICIES";
-          case "with-items" -> "CONTENTS";
+          case "with-items", "moves-items-aside" -> "CONTENTS";
           case "issuer-replaced", "plugin-missing" -> "NAME";
           case "error" -> "MESSAGE";
           case "mount-type-changed" -> "OLD_TYPE NEW_TYPE";

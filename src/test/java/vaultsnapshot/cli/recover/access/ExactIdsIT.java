@@ -726,6 +726,6 @@ final class ExactIdsIT {
                 vault.undo(before, "--dry-run"),
                 vault.recover(before, path, "--exact", "--overwrite", "--dry-run")))
         .allSatisfy(
-            plan -> assertThat(output(plan, 0)).contains("-/+ " + path, "loses policies: later"));
+            plan -> assertThat(output(plan, 0)).contains("-/+ " + path, "policies: -later"));
   }
 }

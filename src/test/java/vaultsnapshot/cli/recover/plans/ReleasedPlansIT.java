@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -18,6 +19,8 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -30,7 +33,8 @@ import vaultsnapshot.support.servers.Waiting;
  * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
  * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
  * state that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved
- * revert. Never regenerate them.
+ * revert. {@code 0.10} has plans of version 0.10.0 that replace a group and a mount. Never
+ * regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES =
@@ -62,6 +66,11 @@ final class ReleasedPlansIT {
   }
 
   private static JsonPlan apply(String name, String option) throws IOException {
+    return apply(name, option, 0);
+  }
+
+  private static JsonPlan apply(String name, String option, int expectedExitCode)
+      throws IOException {
     JsonObject plan = read(name);
     for (JsonObject snapshot : Json.objects(plan, "snapshots")) {
       snapshot.addProperty(
@@ -76,7 +85,7 @@ final class ReleasedPlansIT {
             "--plan=" + file,
             "--json",
             option);
-    assertThat(exitCode).as(cli.err()).isZero();
+    assertThat(exitCode).as(cli.err()).isEqualTo(expectedExitCode);
     return JsonPlan.parse(cli.out());
   }
 
@@ -121,6 +130,31 @@ final class ReleasedPlansIT {
           .isEqualTo(Json.of("value", "new"));
       assertThat(root.get("mistaken/metadata/bob").data().get("custom_metadata"))
           .isEqualTo(Json.of("state", "retired"));
+    }
+
+    @Test
+    void replacementAppliesUntilItWouldTakeAwayWhatTheFileOmits() throws IOException {
+      BaoApi root = vault.admin().withToken(keys.rootToken());
+      vault.restore(FIXTURES.resolve("0.10/after.snap").toString(), root);
+      List<String> groupPlans = List.of("0.10/recover-group", "0.10/undo-group");
+      for (String name : groupPlans) {
+        assertThat(apply(name, "--dry-run").changes())
+            .containsOnlyKeys("identity/group/name/swapped");
+      }
+
+      List<String> members =
+          Stream.of("stays", "newcomer")
+              .map(name -> root.get("identity/entity/name/" + name).data().get("id").getAsString())
+              .toList();
+      root.post("identity/group/name/swapped", Json.of("member_entity_ids", members));
+      root.post("swapped/db", Json.of("value", "new"));
+
+      for (String name : groupPlans) {
+        assertThat(apply(name, "--dry-run", 3).codes("identity/group/name/swapped"))
+            .contains(Problem.CHANGED_SINCE_SAVED);
+      }
+      assertThat(apply("0.10/undo-mount", "--dry-run", 3).codes("swapped/"))
+          .contains(Problem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
     }
 
     @ParameterizedTest

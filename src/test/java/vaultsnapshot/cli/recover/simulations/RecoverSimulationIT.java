@@ -64,6 +64,7 @@ final class RecoverSimulationIT {
     Map<String, Thing> from = ClusterView.read(vault.admin());
     String snapshot = vault.snapshot();
     work.play(6, 16);
+    work.replaceSomething().run();
     operator.playIncident();
     Map<String, Thing> now = ClusterView.read(vault.admin());
     String damaged = vault.snapshot();

@@ -128,9 +128,13 @@ final class UndoSimulationIT {
       clients.shortenLifetime("secret/");
     }
     work.play(4, 12);
+    Runnable workInReplacement = work.replaceSomething();
     operator.playIncident();
     Moment to = now();
     work.note("later work");
+    if (work.pick(List.of(true, false))) {
+      workInReplacement.run();
+    }
     work.play(0, 8);
     return new Incident(from, to);
   }

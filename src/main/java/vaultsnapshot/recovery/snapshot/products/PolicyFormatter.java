@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.plan.policy;
+package vaultsnapshot.recovery.snapshot.products;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +11,12 @@ import java.util.regex.Pattern;
  * Reformats an HCL or JSON policy with one rule on each line, so that a diff shows each change with
  * its path. It doesn't interpret the rules, and drops only whitespace and the commas between rules.
  */
-final class PolicyFormatter {
+public final class PolicyFormatter {
   private static final Pattern TOKEN =
       Pattern.compile(
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
+
+  private static final Pattern PATH = Pattern.compile("(?:\\w+ )?\"(?:\\\\.|[^\"\\\\])*+\"");
 
   /**
    * One rule or comment of a policy.
@@ -22,7 +24,11 @@ final class PolicyFormatter {
    * @param line the rule, reformatted as a single line
    * @param source the rule's text in the original policy
    */
-  record Rule(String line, String source) {}
+  public record Rule(String line, String source) {
+    public boolean isComment() {
+      return line.startsWith("#") || line.startsWith("/");
+    }
+  }
 
   private final List<Rule> rules = new ArrayList<>();
   private final StringBuilder line = new StringBuilder();
@@ -37,8 +43,14 @@ final class PolicyFormatter {
    * Splits a policy into rules. Returns nothing if the policy has a heredoc, an interpolation or an
    * unterminated string or comment, because whitespace may be significant there.
    */
-  static Optional<List<Rule>> of(String policy) {
+  public static Optional<List<Rule>> of(String policy) {
     return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
+  }
+
+  /** Returns the start of a formatted rule, up to the end of its path. */
+  public static Optional<String> pathOf(String rule) {
+    Matcher path = PATH.matcher(rule);
+    return path.lookingAt() ? Optional.of(path.group()) : Optional.empty();
   }
 
   private Optional<List<Rule>> split() {

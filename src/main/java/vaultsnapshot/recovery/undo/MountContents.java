@@ -1,0 +1,76 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/**
+ * The items and settings of one mount in one snapshot. They stay usable after the snapshot is
+ * closed. Routine records, such as issued certificates, are left out.
+ */
+final class MountContents {
+  private final String mountPath;
+  private final Map<String, ItemPart> partsById = new HashMap<>();
+
+  MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
+    mountPath = mount.pathText();
+    OpenSnapshot snapshot = mounts.snapshot();
+    RecordNames names = new RecordNames(snapshot);
+    Instant takenAt = snapshot.takenAt();
+    snapshot.scan(
+        List.of(mounts.folderOf(mount)),
+        (key, content) -> {
+          RecordName name = names.of(key);
+          RecordType.Form form = name.type().form();
+          if (form.isEntry() || form.hasDefaults()) {
+            RecordReader.read(name, content.read(), takenAt)
+                .forEach(part -> partsById.put(part.id(), part));
+          }
+        });
+  }
+
+  /** Returns the paths of the items, relative to the mount. Settings aren't items. */
+  SortedSet<String> items() {
+    SortedSet<String> items = new TreeSet<>();
+    for (ItemPart part : partsById.values()) {
+      if (!part.type().form().hasDefaults()) {
+        items.add(nameOf(part));
+      }
+    }
+    return items;
+  }
+
+  /** Returns what was added, changed or deleted since an earlier state, relative to the mount. */
+  SortedSet<String> changesSince(MountContents earlier, Instant now) {
+    SortedSet<String> changes = new TreeSet<>();
+    for (ItemPart part : partsById.values()) {
+      ItemPart then = earlier.partsById.get(part.id());
+      if (then == null || !ItemComparison.forward(then, part).isSame()) {
+        changes.add(nameOf(part));
+      }
+    }
+    for (ItemPart then : earlier.partsById.values()) {
+      if (!partsById.containsKey(then.id()) && !then.isExpiredAt(now)) {
+        changes.add(earlier.nameOf(then));
+      }
+    }
+    return changes;
+  }
+
+  private String nameOf(ItemPart part) {
+    return part.path().substring(mountPath.length());
+  }
+}
