@@ -179,10 +179,25 @@ enum Format {
 
   static Format of(byte[] start) {
     byte[] content = OuterGzip.gunzip(start);
+    if (isClearlySnapshot(text(start), text(content))) {
+      return SNAPSHOT;
+    }
     return Stream.of(values())
         .filter(row -> row.matcher(row == CONSUL || row == SNAPSHOT ? content : start).lookingAt())
         .findFirst()
         .orElseThrow();
+  }
+
+  /**
+   * A shortcut past {@link #TERMINAL} and {@link #CONSUL}, whose patterns take milliseconds for
+   * each of a history's thousands of snapshots.
+   */
+  private static boolean isClearlySnapshot(String start, String content) {
+    int lineEnd = start.indexOf('\n');
+    return lineEnd > 0
+        && start.charAt(lineEnd - 1) != '\r'
+        && !content.contains("LastIndex")
+        && SNAPSHOT.signature.matcher(content).lookingAt();
   }
 
   /**

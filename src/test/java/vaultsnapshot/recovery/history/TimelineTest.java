@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
 import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.foreign.FileStart;
@@ -72,6 +75,14 @@ final class TimelineTest {
     bucket.cutting(FakeBucket.GET, 20);
 
     assertThat(timeline().get(0).orElseThrow().problem()).isEmpty();
+  }
+
+  @Test
+  void snapshotOfConsulIsNotOneOfVault() throws IOException {
+    try (InputStream consul = getClass().getResourceAsStream("/foreign/consul-1.7.3.snap")) {
+      assertThat(FileStart.of(consul.readNBytes(OuterGzip.START_BYTES)))
+          .isEqualTo(new FileStart.Other("It is a Consul snapshot.", false));
+    }
   }
 
   @Test
