@@ -29,6 +29,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -477,7 +478,8 @@ final class CommandLineIT {
     assertThat(listed.out()).as(listed.err()).contains(OF_PROD);
     assertThat(listed.err())
         .contains(
-            "list --history '" + address + "vault backup/'", "list --history " + address + "\n");
+            "list --history " + SafeText.word(address + "vault backup/"),
+            "list --history " + address + "\n");
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();
   }

@@ -260,6 +260,7 @@ public final class DiffCommand implements Callable<Integer> {
     List<Interval> intervals = new ArrayList<>();
     List<Entry> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
+    Optional<String> others = Optional.empty();
     Optional<OpenedSnapshot> newer = Optional.empty();
     try (SnapshotHistory history = SnapshotHistory.open(context)) {
       List<Entry> snapshots = newestFirst(history, start, leftOut);
@@ -287,6 +288,9 @@ public final class DiffCommand implements Callable<Integer> {
           }
         }
       }
+      if (intervals.stream().allMatch(interval -> interval.diff().items().isEmpty())) {
+        others = history.describeOthers(context);
+      }
     } finally {
       if (newer.isPresent()) {
         newer.get().close();
@@ -294,9 +298,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
     new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
         .printHistory(intervals, leftOut);
-    if (intervals.stream().allMatch(interval -> interval.diff().items().isEmpty())) {
-      OtherSnapshots.hint(context);
-    }
+    others.ifPresent(context::note);
     return exitCode;
   }
 
@@ -337,7 +339,7 @@ public final class DiffCommand implements Callable<Integer> {
               .formatted(
                   start,
                   CommandRenderer.of(context).inline("diff", "newest"),
-                  OtherSnapshots.find(context).map("\n"::concat).orElse("")));
+                  history.describeOthers(context).map("\n"::concat).orElse("")));
     }
     return chosen;
   }

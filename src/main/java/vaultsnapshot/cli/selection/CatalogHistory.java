@@ -73,6 +73,11 @@ final class CatalogHistory implements SnapshotHistory {
   }
 
   @Override
+  public Optional<String> describeOthers(CommandContext context) throws InterruptedException {
+    return OtherSnapshots.beside(context, store);
+  }
+
+  @Override
   public void close() {
     store.close();
   }

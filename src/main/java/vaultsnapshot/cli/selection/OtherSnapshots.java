@@ -56,7 +56,7 @@ public final class OtherSnapshots {
   }
 
   /** Describes the other tools' snapshots under the cluster's own prefix. */
-  public static Optional<String> beside(CommandContext context, CatalogConnection store)
+  static Optional<String> beside(CommandContext context, CatalogConnection store)
       throws InterruptedException {
     List<String> keys = list(store).stream().map(S3Object::key).toList();
     return keys.isEmpty()

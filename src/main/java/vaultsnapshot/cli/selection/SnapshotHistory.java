@@ -58,6 +58,14 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns the error message for when the history has no snapshot. */
   String notFound(CommandContext context) throws IOException, InterruptedException;
 
+  /**
+   * Describes the snapshots beside this history's that it doesn't include, for a command that has
+   * found nothing.
+   */
+  default Optional<String> describeOthers(CommandContext context) throws InterruptedException {
+    return Optional.empty();
+  }
+
   /** Returns the most snapshots that one search reads. */
   default int maxSearched() {
     return Integer.MAX_VALUE;
