@@ -59,14 +59,16 @@ public final class Backup {
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
     Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
+    RunProgress progress = new RunProgress(run);
     try {
       SnapshotName named = run.oldEvent().orElse(run.name());
-      boolean needsOnlyAReceipt = run.time(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named, run));
-      return needsOnlyAReceipt ? useExisting(named, run) : backUp(run);
+      boolean needsOnlyAReceipt =
+          progress.stages().time(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named, run));
+      return needsOnlyAReceipt ? useExisting(named, run, progress) : backUp(run, progress);
     } catch (IOException | RuntimeException failure) {
-      throw run.failure(failure);
+      throw progress.failure(failure);
     } catch (InterruptedException interruption) {
-      throw run.interruption(interruption);
+      throw progress.interruption(interruption);
     }
   }
 
@@ -82,35 +84,37 @@ public final class Backup {
         && run.catalog().bucket().text(named.receiptKey()).isEmpty();
   }
 
-  private Receipt backUp(Run run) throws IOException, InterruptedException {
+  private Receipt backUp(Run run, RunProgress progress) throws IOException, InterruptedException {
+    StageTimer stages = progress.stages();
     Optional<BucketObject> existing =
-        run.time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
+        stages.time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
     if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
-      return useExisting(run.name(), run);
+      return useExisting(run.name(), run, progress);
     }
     // Find the previous snapshot, because a comparison with it shows whether the cluster was
     // rebuilt.
     Optional<BucketObject> previous =
-        run.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
+        stages.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
     ClusterSecret secret =
-        run.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
+        stages.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
     secret.warning().ifPresent(dependencies.log()::warn);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       if (existing.isPresent()) {
-        return useExistingOfThisCluster(run, existing.get(), vault);
+        return useExistingOfThisCluster(run, progress, existing.get(), vault);
       }
       CommittedSnapshot snapshot;
       try {
-        snapshot = new Transfer(run, vault, secret.login(), previous).run();
+        snapshot = new Transfer(run, progress, vault, secret.login(), previous).run();
       } catch (AlreadyCommittedException conflict) {
-        return useExistingOfThisCluster(run, conflict.existing(), vault);
+        return useExistingOfThisCluster(run, progress, conflict.existing(), vault);
       }
-      Receipt receipt = run.time(BackupStage.RECEIPT, () -> new ReceiptWriter(run).write(snapshot));
-      run.record(Run.Result.WITH_RECEIPT);
+      ReceiptWriter receipts = new ReceiptWriter(run, progress, run.name());
+      Receipt receipt = stages.time(BackupStage.RECEIPT, () -> receipts.write(snapshot));
+      progress.record(RunProgress.Stored.WITH_RECEIPT);
       warnings.aboutChanges(receipt);
-      tagOldSnapshots(run);
+      tagOldSnapshots(run, stages);
       return receipt;
     }
   }
@@ -119,26 +123,30 @@ public final class Backup {
    * Returns the receipt of a snapshot that another run has stored under this run's S3 key. Fails if
    * that snapshot comes from another cluster.
    */
-  private Receipt useExistingOfThisCluster(Run run, BucketObject existing, VaultClient vault)
+  private Receipt useExistingOfThisCluster(
+      Run run, RunProgress progress, BucketObject existing, VaultClient vault)
       throws IOException, InterruptedException {
-    ActiveNode node = run.findActiveNode(vault);
+    ActiveNode node =
+        progress.stages().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
-      run.record(Run.Result.UNUSABLE);
+      progress.record(RunProgress.Stored.UNUSABLE);
       throw new ExplainedException(
           "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
-                  run.catalog().bucket().settings().location(existing.key()),
+                  run.storage().location(existing.key()),
                   ObjectMetadata.describeCluster(existing),
                   node.address(),
                   node.clusterId()));
     }
-    return useExisting(run.name(), run);
+    return useExisting(run.name(), run, progress);
   }
 
-  private Receipt useExisting(SnapshotName name, Run run) throws IOException, InterruptedException {
-    run.useExisting(name);
-    Receipt receipt = run.time(BackupStage.RECEIPT, () -> new ReceiptWriter(run).findOrRebuild());
-    tagOldSnapshots(run);
+  private Receipt useExisting(SnapshotName name, Run run, RunProgress progress)
+      throws IOException, InterruptedException {
+    progress.record(RunProgress.Stored.EXISTING);
+    ReceiptWriter receipts = new ReceiptWriter(run, progress, name);
+    Receipt receipt = progress.stages().time(BackupStage.RECEIPT, receipts::findOrRebuild);
+    tagOldSnapshots(run, progress.stages());
     return receipt;
   }
 
@@ -160,17 +168,17 @@ public final class Backup {
   }
 
   /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
-  private void tagOldSnapshots(Run run) throws InterruptedException {
+  private void tagOldSnapshots(Run run, StageTimer stages) throws InterruptedException {
     if (dependencies.settings().samLocal()) {
       log.info("A local run lets no snapshots expire.");
       return;
     }
-    if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
+    if (run.storage().retentionDays().isEmpty()) {
       warnings.retentionUnknown();
     }
     try {
       int tagged =
-          run.time(BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagDue());
+          stages.time(BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagDue());
       if (tagged > 0) {
         log.info("Old snapshots tagged, so that they expire", field("count", tagged));
       }

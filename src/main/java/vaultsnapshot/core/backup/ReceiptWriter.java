@@ -9,12 +9,13 @@ import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(Run run) {
+record ReceiptWriter(Run run, RunProgress progress, SnapshotName name) {
   /**
    * The delay between checks for a missing receipt. Another run may have stored the snapshot just
    * now, and may still be writing its receipt.
@@ -27,12 +28,12 @@ record ReceiptWriter(Run run) {
   Receipt write(CommittedSnapshot snapshot) throws IOException, InterruptedException {
     Receipt receipt =
         Receipt.of(
-            run.name(),
+            name,
             snapshot.stored(),
             snapshot.content(),
-            run.attempts(),
-            run.tokenRevoked(),
-            run.durations());
+            progress.attempts(),
+            progress.tokenRevoked(),
+            progress.stages().durations());
     put(receipt, run.catalog().until(run.cleanUpDeadline()));
     return receipt;
   }
@@ -40,7 +41,7 @@ record ReceiptWriter(Run run) {
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
   Receipt findOrRebuild() throws IOException, InterruptedException {
     for (int waits = 0; ; waits++) {
-      Optional<Receipt> receipt = run.catalog().findReceipt(run.name());
+      Optional<Receipt> receipt = run.catalog().findReceipt(name);
       if (receipt.isPresent()) {
         return receipt.get().with(ReceiptStatus.ALREADY_STORED);
       }
@@ -58,10 +59,10 @@ record ReceiptWriter(Run run) {
   private void put(Receipt receipt, SnapshotCatalog catalog)
       throws IOException, InterruptedException {
     try {
-      catalog.putReceipt(run.name(), receipt.toJson());
+      catalog.putReceipt(name, receipt.toJson());
     } catch (BucketException failure) {
       try {
-        Optional<String> found = catalog.findReceipt(run.name()).map(its -> its.object().sha256());
+        Optional<String> found = catalog.findReceipt(name).map(its -> its.object().sha256());
         if (found.equals(Optional.of(receipt.object().sha256()))) {
           return;
         }
@@ -73,29 +74,30 @@ record ReceiptWriter(Run run) {
   }
 
   private ExplainedException deleted() {
-    run.record(Run.Result.UNUSABLE);
+    progress.record(RunProgress.Stored.UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
-            .formatted(run.name().key()));
+            .formatted(name.key()));
   }
 
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
-    BucketObject version = catalog.find(run.name()).orElseThrow(() -> deleted());
-    LongConsumer progress =
+    BucketObject version = catalog.find(name).orElseThrow(() -> deleted());
+    LongConsumer onBytes =
         run.dependencies().progress().forStage(BackupStage.READ_BACK.label(), version.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
-      snapshot = run.time(BackupStage.READ_BACK, () -> catalog.verify(version, progress));
+      snapshot =
+          progress.stages().time(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
     } catch (DamagedArchiveException damaged) {
-      run.record(Run.Result.UNUSABLE);
+      progress.record(RunProgress.Stored.UNUSABLE);
       throw new ExplainedException(
           "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
-              .formatted(run.name().key(), damaged.getMessage()),
+              .formatted(name.key(), damaged.getMessage()),
           damaged);
     }
     Receipt receipt =
-        Receipt.of(run.name(), version, snapshot, 1, Optional.empty(), run.durations());
+        Receipt.of(name, version, snapshot, 1, Optional.empty(), progress.stages().durations());
     put(receipt, catalog);
     return receipt.with(ReceiptStatus.ALREADY_STORED);
   }

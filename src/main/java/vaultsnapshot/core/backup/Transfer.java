@@ -24,6 +24,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
@@ -35,6 +36,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 final class Transfer {
   private final Run run;
+  private final RunProgress progress;
+  private final StageTimer stages;
   private final VaultClient vault;
   private final Login login;
   private final Optional<BucketObject> previous;
@@ -50,8 +53,15 @@ final class Transfer {
    *
    * @param previous the newest snapshot in the bucket
    */
-  Transfer(Run run, VaultClient vault, Login login, Optional<BucketObject> previous) {
+  Transfer(
+      Run run,
+      RunProgress progress,
+      VaultClient vault,
+      Login login,
+      Optional<BucketObject> previous) {
     this.run = run;
+    this.progress = progress;
+    this.stages = progress.stages();
     this.vault = vault;
     this.login = login;
     this.previous = previous;
@@ -61,11 +71,10 @@ final class Transfer {
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
       return switch (run.dependencies().settings().staging()) {
-        case STREAM -> run.attempt(this::stream);
+        case STREAM -> progress.attempt(this::stream);
         case TMP -> transferThroughFile();
       };
     } finally {
-
       endSession();
     }
   }
@@ -77,29 +86,27 @@ final class Transfer {
       VerifiedSnapshot snapshot =
           runStage(
               BackupStage.TRANSFER,
-              () -> {
-                VerifiedSnapshot verified =
-                    ArchiveVerifier.verify(new CopyingInputStream(read(download), upload));
-                upload.sendRemainingParts();
-                return verified;
-              },
+              () -> verifyAndUpload(download, upload),
               download.body()::abort);
       download.node().requireFresh(snapshot.meta().index());
       return commit(upload, snapshot);
     }
   }
 
+  private VerifiedSnapshot verifyAndUpload(Download download, SnapshotUpload upload)
+      throws IOException, InterruptedException {
+    VerifiedSnapshot verified =
+        ArchiveVerifier.verify(new CopyingInputStream(read(download), upload));
+    upload.sendRemainingParts();
+    return verified;
+  }
+
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
-      StagedSnapshot staged = run.attempt(() -> downloadTo(file));
-      run.time(
-          BackupStage.REVOKE,
-          () -> {
-            endSession();
-            return staged;
-          });
-      return run.attempt(() -> uploadFile(staged));
+      StagedSnapshot staged = progress.attempt(() -> downloadTo(file));
+      stages.run(BackupStage.REVOKE, this::endSession);
+      return progress.attempt(() -> uploadFile(staged));
     }
   }
 
@@ -119,36 +126,51 @@ final class Transfer {
 
   private CommittedSnapshot uploadFile(StagedSnapshot staged)
       throws IOException, InterruptedException {
-    Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
     try (SnapshotUpload upload = startUpload(staged.download())) {
-      runStage(
-          BackupStage.UPLOAD,
-          () -> {
-            withProgress(staged.file().open(), sizeBytes).transferTo(upload);
-            upload.sendRemainingParts();
-            return upload;
-          },
-          () -> {});
+      runStage(BackupStage.UPLOAD, () -> upload(staged, upload), () -> {});
       return commit(upload, staged.content());
     }
   }
 
+  /** Returns the number of bytes uploaded. */
+  private long upload(StagedSnapshot staged, SnapshotUpload upload)
+      throws IOException, InterruptedException {
+    Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
+    long uploadedBytes = withProgress(staged.file().open(), sizeBytes).transferTo(upload);
+    upload.sendRemainingParts();
+    return uploadedBytes;
+  }
+
+  /**
+   * Revokes a token that the run logged in for, or renews a token that it was given. Logs a warning
+   * if that fails.
+   */
   private void endSession() throws InterruptedException {
-    if (session.isPresent()) {
-      run.end(session.get());
-      session = Optional.empty();
+    if (session.isEmpty()) {
+      return;
     }
+    BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
+    switch (session.get().until(run.revocationDeadline()).end()) {
+      case RevocationResult.Revoked _ -> progress.recordRevocation(Optional.of(true));
+      case RevocationResult.NotNeeded _ -> progress.recordRevocation(Optional.empty());
+      case RevocationResult.Failed failed -> {
+        progress.recordRevocation(Optional.of(false));
+        warnings.tokenNotRevoked(failed.reason());
+      }
+      case RevocationResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
+    }
+    session = Optional.empty();
   }
 
   private Download startDownload() throws IOException, InterruptedException {
-    ActiveNode found = run.findActiveNode(vault);
+    ActiveNode found = stages.time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     VaultSession open =
-        run.time(
+        stages.time(
             BackupStage.LOGIN, () -> session.isPresent() ? session.get().at(found) : logIn(found));
     session = Optional.of(open);
-    ActiveNode node = run.time(BackupStage.RAFT_INDEX, () -> vault.refreshRaftIndex(found));
+    ActiveNode node = stages.time(BackupStage.RAFT_INDEX, () -> vault.refreshRaftIndex(found));
     Instant takenAt = run.now();
-    SnapshotDownload body = run.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
+    SnapshotDownload body = stages.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
   }
 
@@ -173,7 +195,7 @@ final class Transfer {
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
-    Optional<RetentionDays> days = run.catalog().bucket().settings().retentionDays();
+    Optional<RetentionDays> days = run.storage().retentionDays();
     Map<String, String> metadata =
         ObjectMetadata.of(
             run.requestId(),
@@ -193,13 +215,13 @@ final class Transfer {
       throws IOException, InterruptedException {
     try {
       BucketObject stored =
-          run.time(
+          stages.time(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
-      run.record(Run.Result.COMMITTED);
+      progress.record(RunProgress.Stored.COMMITTED);
       return new CommittedSnapshot(snapshot, stored);
     } catch (UnclearCommitException | InterruptedException unanswered) {
-      run.record(Run.Result.UNCLEAR);
+      progress.record(RunProgress.Stored.UNCLEAR);
       throw unanswered;
     }
   }
@@ -212,7 +234,7 @@ final class Transfer {
   private <T> T runStage(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
-      return run.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+      return stages.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
     } catch (DamagedArchiveException damaged) {
       throw damaged.inDownload();
     }
@@ -227,9 +249,9 @@ final class Transfer {
    * that is running now, so call this method within that stage.
    */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
-    String stage = run.stage().label();
-    ProgressListener progress = run.dependencies().progress();
-    return new ProgressInputStream(stream, bytes -> progress.reached(stage, bytes, sizeBytes));
+    String stage = stages.stage().label();
+    ProgressListener listener = run.dependencies().progress();
+    return new ProgressInputStream(stream, bytes -> listener.reached(stage, bytes, sizeBytes));
   }
 
   /**

@@ -1,0 +1,87 @@
+package vaultsnapshot.core.backup;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.telemetry.Log;
+
+/** Times and logs the stages of one backup. A stage can contain another. */
+final class StageTimer {
+  private final InstantSource clock;
+  private final Log log;
+  private final Map<String, Duration> durations = new LinkedHashMap<>();
+  private BackupStage stage = BackupStage.START;
+
+  /** The innermost stage that is running; empty between stages. */
+  private Optional<BackupStage> running = Optional.empty();
+
+  StageTimer(InstantSource clock, Log log) {
+    this.clock = clock;
+    this.log = log;
+  }
+
+  /** Runs a stage, and returns its result. */
+  <T> T time(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
+    Optional<BackupStage> outer = enter(newStage);
+    Instant start = clock.instant();
+    T result;
+    try {
+      result = task.run();
+    } finally {
+      running = outer;
+    }
+    complete(newStage, start);
+    return result;
+  }
+
+  /** Runs a stage that has no result. */
+  void run(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
+    Optional<BackupStage> outer = enter(newStage);
+    Instant start = clock.instant();
+    try {
+      action.run();
+    } finally {
+      running = outer;
+    }
+    complete(newStage, start);
+  }
+
+  /** Returns the stage that was running before. */
+  private Optional<BackupStage> enter(BackupStage newStage) {
+    Optional<BackupStage> outer = running;
+    running = Optional.of(newStage);
+    stage = newStage;
+    return outer;
+  }
+
+  private void complete(BackupStage completed, Instant start) {
+    stage = running.orElse(completed);
+    Duration duration = Duration.between(start, clock.instant());
+    durations.merge(completed.label(), duration, Duration::plus);
+    log.info(
+        "Stage completed",
+        field("stage", completed.label()),
+        field("durationMs", duration.toMillis()));
+  }
+
+  /** Returns the stage that is running, or the stage that failed. */
+  BackupStage stage() {
+    return stage;
+  }
+
+  /**
+   * Returns the time spent in each stage, summed over all attempts, in the order in which the
+   * stages first completed.
+   */
+  Map<String, Duration> durations() {
+    return new LinkedHashMap<>(durations);
+  }
+}
