@@ -1,29 +1,20 @@
 package vaultsnapshot.cli.revert;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
@@ -43,23 +34,48 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * survive. No failure here changes the run's result.
  */
 public final class RunBackup {
-  /** Ctrl-C leaves a command 25 seconds for all of its cleanup. */
-  private static final int SECONDS_AFTER_STOP = 10;
-
   private final CommandContext context;
-  private final ClusterConnection cluster;
   private final PlanReport report;
   private final RevertSelection selection;
   private final ManualRevert manual;
   private final RunRecord runRecord;
+  private final RunFiles files;
   private final boolean mayWriteFiles;
   private final Instant started;
-  private Optional<RunDirectory> directory = Optional.empty();
-  private Optional<Path> before = Optional.empty();
-  private Optional<Path> pauseBackup = Optional.empty();
-  private Optional<String> lastResort = Optional.empty();
-  private Optional<String> error = Optional.empty();
+  private Phase phase = new Phase.WithoutBackup();
   private boolean hasPointedToFile;
+
+  /** What protects the run. It starts without a backup, and gets at most one before its writes. */
+  private sealed interface Phase {
+    /** The plan needs no backup, or its backup has failed or is still to come. */
+    record WithoutBackup() implements Phase {}
+
+    record BackedUp(Path snapshot) implements Phase {}
+
+    /**
+     * A pause has taken its own backup, as it does even with {@code --no-backup}.
+     *
+     * @param howToRestore the advice to restore that backup as a last resort
+     */
+    record Paused(Path snapshot, String howToRestore) implements Phase {}
+  }
+
+  /**
+   * What became of a run's writes.
+   *
+   * @param sent the paths that may have been written
+   * @param confirmed those of them that were read back
+   * @param hasSentAny whether any request left, even one that Vault refused
+   * @param hasEnded false if an error or Ctrl-C stopped the run
+   */
+  record Writes(Set<FullPath> sent, Set<FullPath> confirmed, boolean hasSentAny, boolean hasEnded) {
+    static Writes of(PlanRunner runner, boolean hasEnded) {
+      Set<FullPath> sent = runner.possiblyWritten();
+      Set<FullPath> confirmed = new HashSet<>(runner.result().written());
+      confirmed.retainAll(sent);
+      return new Writes(sent, confirmed, runner.hasSentWrites(), hasEnded);
+    }
+  }
 
   /**
    * Prepares the backup for an approved plan.
@@ -74,14 +90,41 @@ public final class RunBackup {
       Optional<SnapshotMounts> source,
       RunRecord runRecord,
       boolean mayWriteFiles) {
+    this(
+        context,
+        new RunFiles(
+            context,
+            (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
+        report,
+        source,
+        runRecord,
+        mayWriteFiles);
+  }
+
+  RunBackup(
+      CommandContext context,
+      RunFiles files,
+      PlanReport report,
+      Optional<SnapshotMounts> source,
+      RunRecord runRecord,
+      boolean mayWriteFiles) {
     this.context = context;
-    this.cluster = cluster;
+    this.files = files;
     this.report = report;
     this.selection = new RevertSelection(context.namespace(), report.plan().changes());
     this.manual = new ManualRevert(report, source);
     this.runRecord = runRecord;
     this.mayWriteFiles = mayWriteFiles;
     this.started = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** Returns the snapshot from which {@code undo} can revert the run. */
+  private Optional<Path> before() {
+    return switch (phase) {
+      case Phase.WithoutBackup _ -> Optional.empty();
+      case Phase.BackedUp backedUp -> Optional.of(backedUp.snapshot());
+      case Phase.Paused paused -> Optional.of(paused.snapshot()).filter(_ -> report.takesBackup());
+    };
   }
 
   /**
@@ -111,42 +154,34 @@ public final class RunBackup {
    * @param howToRestore the advice to restore that backup as a last resort
    */
   public boolean beginPause(Path backup, String howToRestore) {
-    before = Optional.of(backup).filter(_ -> report.takesBackup());
-    lastResort = Optional.of(howToRestore);
-    pauseBackup = Optional.of(backup);
+    phase = new Phase.Paused(backup, howToRestore);
     return savePlanned();
   }
 
   private boolean takeFirst() throws IOException, InterruptedException {
     try {
-      RunDirectory files = directory();
-      context.note(TextKind.PROGRESS, "Backing up the cluster to " + quoted(files.path()));
-      download(files, files.before());
-      before = Optional.of(files.before());
+      phase = new Phase.BackedUp(files.takeBefore());
+      return true;
     } catch (IOException failure) {
       if (Thread.currentThread().isInterrupted()) {
         throw failure;
       }
-      warn("The backup failed, so this run can't be reverted", failure);
-    } finally {
-      if (before.isEmpty()) {
-        deleteDirectory();
-      }
+      files.warn("The backup failed, so this run can't be reverted", failure);
+      return false;
     }
-    return before.isPresent();
   }
 
   private boolean savePlanned() {
     try {
       RevertInstructions planned =
           manual.planned(
-              before.isPresent()
+              before().isPresent()
                   ? Optional.of(undo(selection, Optional.empty()))
                   : Optional.empty());
       if (!planned.isWorthSaving() && !manual.createsLogins()) {
         return false;
       }
-      if (before.isPresent()) {
+      if (before().isPresent()) {
         savePaths(selection);
       }
       boolean isSaved =
@@ -158,8 +193,8 @@ public final class RunBackup {
         context.print(
             "To revert this run%s, see %s"
                 .formatted(
-                    before.isPresent() ? " or delete its backup" : "",
-                    context.shortPath(directory().instructions())));
+                    before().isPresent() ? " or delete its backup" : "",
+                    context.shortPath(files.directory().instructions())));
         hasPointedToFile = true;
       }
       return isSaved;
@@ -178,40 +213,38 @@ public final class RunBackup {
       hasEnded = !Thread.currentThread().isInterrupted();
       return result;
     } finally {
-      end(runner, hasEnded);
-      error.ifPresent(runRecord::backupFailed);
+      end(Writes.of(runner, hasEnded));
     }
   }
 
-  private void end(PlanRunner runner, boolean hasEnded) {
-    Set<FullPath> sent = runner.possiblyWritten();
-    Set<FullPath> confirmed =
-        runner.result().written().stream().filter(sent::contains).collect(Collectors.toSet());
-    RevertInstructions instructions =
-        manual.after(sent, confirmed, finishBackup(selection.only(sent), hasEnded));
+  void end(Writes writes) {
+    Optional<RevertStep> undo = finishBackup(selection.only(writes.sent()), writes.hasEnded());
+    RevertInstructions instructions = manual.after(writes.sent(), writes.confirmed(), undo);
     boolean isSaved = instructions.isWorthSaving() && save(instructions, List.of());
-    boolean fileSuffices = hasPointedToFile && isSaved && hasEnded && error.isEmpty();
+
+    boolean hasFailed = files.failure().isPresent();
+    boolean fileSuffices = hasPointedToFile && isSaved && writes.hasEnded() && !hasFailed;
     TextKind kind = fileSuffices ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
-    if (!instructions.isWorthSaving() && error.isEmpty()) {
-      directory.ifPresent(files -> files.instructions().toFile().delete());
+
+    if (!instructions.isWorthSaving() && !hasFailed) {
+      // A write that Vault refused in part may still need the snapshot.
+      files.discard(/* keepsSnapshot= */ writes.hasSentAny());
       if (hasPointedToFile) {
         context.print("No command is left in revert.txt, so the CLI removed that file.");
       }
-      // A write that Vault refused in part may still need the snapshot.
-      if (!runner.hasSentWrites()
-          || directory.filter(files -> Files.exists(files.before())).isEmpty()) {
-        deleteDirectory();
-      }
     }
-    directory.ifPresent(files ->
-        context.print(
-            kind,
-            isSaved
-                ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
-                    .formatted(quoted(files.instructions()), Amounts.size(files.sizeBytes()))
-                : "Delete %s (%s) once you are sure that this run was right."
-                    .formatted(quoted(files.path()), Amounts.size(files.sizeBytes()))));
+    files.existing().ifPresent(directory -> context.print(kind, howToDelete(directory, isSaved)));
+    files.failure().ifPresent(runRecord::backupFailed);
+  }
+
+  private static String howToDelete(RunDirectory directory, boolean hasInstructions) {
+    String size = Amounts.size(directory.sizeBytes());
+    return hasInstructions
+        ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
+            .formatted(quoted(directory.instructions()), size)
+        : "Delete %s (%s) once you are sure that this run was right."
+            .formatted(quoted(directory.path()), size);
   }
 
   /**
@@ -219,79 +252,33 @@ public final class RunBackup {
    * its files.
    */
   private Optional<RevertStep> finishBackup(RevertSelection written, boolean hasEnded) {
-    if (before.isEmpty() || !written.replacesData()) {
+    if (before().isEmpty() || !written.replacesData()) {
       return Optional.empty();
     }
     try {
       savePaths(written);
-      RevertStep step = undo(written, takeSecond(directory(), hasEnded));
-      runRecord.revertWith(step.commands().getFirst().strip(), directory().path());
+      RevertStep step = undo(written, takeSecond(hasEnded));
+      runRecord.revertWith(step.commands().getFirst().strip(), files.directory().path());
       return Optional.of(step);
     } catch (IOException failure) {
-      warn(
+      files.warn(
           "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them, and --old-credentials for each password or key that it replaced"
-              .formatted(quoted(before.get())),
+              .formatted(quoted(before().get())),
           failure);
       return Optional.empty();
     }
   }
 
-  private Optional<Path> takeSecond(RunDirectory files, boolean hasEnded) {
+  private Optional<Path> takeSecond(boolean hasEnded) {
     // After a pause has stopped, the cluster may still be applying its restore.
-    if (!hasEnded && report.downtime().isPresent()) {
-      return Optional.empty();
-    }
-    try {
-      if (hasEnded) {
-        download(files, files.after());
-      } else {
-        downloadAfterStop(files);
-      }
-      return Optional.of(files.after());
-    } catch (IOException failure) {
-      warn("The snapshot after the writes failed", failure);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    files.after().toFile().delete();
-    return Optional.empty();
-  }
-
-  private void downloadAfterStop(RunDirectory files) throws IOException, InterruptedException {
-    FutureTask<Path> download =
-        new FutureTask<>(() -> {
-          download(files, files.after());
-          return files.after();
-        });
-    boolean wasInterrupted = Thread.interrupted();
-    Thread.startVirtualThread(download);
-    try {
-      download.get(SECONDS_AFTER_STOP, TimeUnit.SECONDS);
-    } catch (ExecutionException failure) {
-      throw failure.getCause() instanceof IOException cause ? cause : new IOException(failure);
-    } catch (TimeoutException slow) {
-      throw new ExplainedException(
-          "It took longer than %d seconds".formatted(SECONDS_AFTER_STOP), slow);
-    } finally {
-      download.cancel(true);
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  private void download(RunDirectory files, Path file) throws IOException, InterruptedException {
-    LiveSnapshots.download(
-        context,
-        cluster.logIn(),
-        () -> files.openSnapshot(file),
-        file.equals(files.before())
-            ? "Backing up before the writes"
-            : "Backing up after the writes");
+    return !hasEnded && report.downtime().isPresent()
+        ? Optional.empty()
+        : files.takeAfter(hasEnded);
   }
 
   private RevertStep undo(RevertSelection written, Optional<Path> after) throws IOException {
-    CliCommand command = written.command(before.orElseThrow(), after, directory().pathFile());
+    CliCommand command =
+        written.command(before().orElseThrow(), after, files.directory().pathFile());
     List<String> first = new ArrayList<>();
     if (!written.mountsInTheWay().isEmpty()) {
       first.add(
@@ -310,7 +297,7 @@ public final class RunBackup {
   }
 
   private void savePaths(RevertSelection written) throws IOException {
-    directory().write(directory().pathFile(), String.join("\n", written.lines()));
+    files.directory().write(files.directory().pathFile(), String.join("\n", written.lines()));
   }
 
   /** Returns whether the file was written. Otherwise, the terminal gets all of its commands. */
@@ -331,49 +318,22 @@ public final class RunBackup {
                     .map(change -> report.suggestions().path(change.path()))
                     .toList(),
                 ", ");
+    List<String> paragraphs = new ArrayList<>(List.of(header));
+    paragraphs.addAll(caveats);
+    paragraphs.addAll(instructions.forFile());
+    String delete = "Once you are sure that this run was right, delete this directory";
+    if (phase instanceof Phase.Paused paused) {
+      paragraphs.add(paused.howToRestore());
+      paragraphs.add(delete + " and " + quoted(paused.snapshot()));
+    } else {
+      paragraphs.add(delete + ".");
+    }
     try {
-      directory()
-          .write(
-              directory().instructions(),
-              Stream.of(
-                      List.of(header),
-                      caveats,
-                      instructions.forFile(),
-                      lastResort.stream().toList(),
-                      List.of(
-                          "Once you are sure that this run was right, delete this directory"
-                              + pauseBackup.map(file -> " and " + quoted(file)).orElse(".")))
-                  .flatMap(List::stream)
-                  .collect(Collectors.joining("\n\n")));
+      files.directory().write(files.directory().instructions(), String.join("\n\n", paragraphs));
       return true;
     } catch (IOException unwritable) {
       return false;
     }
-  }
-
-  private RunDirectory directory() throws IOException {
-    if (directory.isEmpty()) {
-      directory = Optional.of(RunDirectory.create(context));
-    }
-    return directory.get();
-  }
-
-  private void deleteDirectory() {
-    directory.ifPresent(RunDirectory::delete);
-    directory = Optional.empty();
-  }
-
-  private void warn(String consequence, IOException failure) {
-    String cause =
-        failure instanceof ExplainedException
-            ? Failures.sentence(failure)
-            : "Couldn't write to %s. %s%s"
-                .formatted(
-                    quoted(RunDirectory.parent(context)),
-                    failure instanceof FileSystemException ? "" : Failures.sentence(failure) + " ",
-                    RunDirectory.HOW_TO_MOVE);
-    error = Optional.of(consequence + ". " + cause);
-    context.warn("Warning: " + error.get());
   }
 
   private static String quoted(Path path) {
