@@ -1,10 +1,11 @@
 package vaultsnapshot.cli.approval;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import vaultsnapshot.cli.options.ClusterLogin;
@@ -21,6 +22,27 @@ import vaultsnapshot.core.vault.http.HttpTransport;
  * saved and applied.
  */
 public final class PlanOptions {
+  /**
+   * The options that can accompany {@code --plan}, because they don't select what to write. A saved
+   * plan would silently ignore any other.
+   */
+  private static final Set<String> HARMLESS_WITH_PLAN =
+      Set.of(
+          "--plan",
+          "--dry-run",
+          "--all",
+          "--json",
+          "--parallelism",
+          "--no-backup",
+          "--yes",
+          "--confirm",
+          "--allow-lost-writes",
+          "--spare-key",
+          "--cluster",
+          "--history",
+          "--profile",
+          "--region");
+
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
 
@@ -110,12 +132,8 @@ public final class PlanOptions {
   /**
    * Reads the saved plan that {@code --plan} names, if any, and checks that the {@code --out} file
    * can be written. Both happen before the user enters any unseal key.
-   *
-   * @param selecting the names of the options that select what to write, which can't be combined
-   *     with {@code --plan}
    */
-  public Optional<SavedPlan> readSavedPlan(
-      Operation operation, ParseResult arguments, List<String> selecting)
+  public Optional<SavedPlan> readSavedPlan(Operation operation, ParseResult arguments)
       throws InvalidInputException {
     if (out.isPresent()) {
       SavedPlan.requireWritable(out.get());
@@ -124,8 +142,9 @@ public final class PlanOptions {
       return Optional.empty();
     }
     Optional<String> extra =
-        Stream.concat(Stream.of("--out"), selecting.stream())
-            .filter(arguments::hasMatchedOption)
+        arguments.matchedOptions().stream()
+            .map(OptionSpec::longestName)
+            .filter(name -> !HARMLESS_WITH_PLAN.contains(name))
             .findFirst()
             .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
     if (extra.isPresent()) {

@@ -56,18 +56,6 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     description =
         "Shows a plan and asks before writing. Requires VAULT_ADDR, a token, and the snapshot's unseal keys. See docs/recover/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
-  private static final List<String> SELECTING =
-      List.of(
-          "--snapshot",
-          "--paths",
-          "--old-credentials",
-          "--exclude",
-          "--to",
-          "--secret-version",
-          "--overwrite",
-          "--whole",
-          "--exact");
-
   private final CommandContext context;
 
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
@@ -147,9 +135,7 @@ public final class RecoverCommand implements Callable<Integer> {
     try (RunRecord runRecord = new RunRecord(context, Operation.RECOVER, planOptions.json())) {
       Optional<SavedPlan> saved =
           planOptions.readSavedPlan(
-              Operation.RECOVER,
-              Objects.requireNonNull(spec).commandLine().getParseResult(),
-              SELECTING);
+              Operation.RECOVER, Objects.requireNonNull(spec).commandLine().getParseResult());
       RecoverArguments arguments =
           saved.isPresent() ? saved.get().request(RecoverArguments.class) : readArguments();
       planOptions.choosePlacement(

@@ -65,9 +65,6 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     description =
         "Reverts the edits and deletions that 'diff FROM TO' shows. Deleted items are recreated with their original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
-  private static final List<String> SELECTING =
-      List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
-
   /** The options that the commands in a refusal repeat as they were typed. */
   private static final Set<String> REPEATED =
       Set.of(
@@ -155,9 +152,7 @@ public final class UndoCommand implements Callable<Integer> {
     try (RunRecord runRecord = new RunRecord(context, Operation.UNDO, planOptions.json())) {
       Optional<SavedPlan> saved =
           planOptions.readSavedPlan(
-              Operation.UNDO,
-              Objects.requireNonNull(spec).commandLine().getParseResult(),
-              SELECTING);
+              Operation.UNDO, Objects.requireNonNull(spec).commandLine().getParseResult());
       UndoArguments arguments =
           saved.isPresent() ? saved.get().request(UndoArguments.class) : readArguments();
       if (saved.isPresent()) {
