@@ -66,7 +66,7 @@ jobs:
   macos:
     runs-on: macos-15
     timeout-minutes: 45
-    # This job has never run, so it must not block a release yet.
+    # This platform is untested (docs/reference/untried.md), so a failure must not block a release.
     continue-on-error: true
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0

@@ -78,8 +78,8 @@ import vaultsnapshot.support.servers.LocalCluster;
  * Records the AWS requests of a backup and an audit, spoils each one in turn, and judges by what is
  * in the bucket afterwards.
  *
- * <p>By default, it runs the faults that once broke a guarantee, and a seeded sample of the others.
- * To run all of them, add {@code -Dfaults=1000}.
+ * <p>By default, it runs the faults that are most likely to break a guarantee, and a seeded sample
+ * of the others. To run all of them, add {@code -Dfaults=1000}.
  */
 final class AwsSweepIT {
   private static final String NEW = key("0305T03");
