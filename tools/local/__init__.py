@@ -9,4 +9,4 @@ INSTALL_FOLDER = pathlib.Path.home() / ".cache" / "vault-snapshot-lambda"
 def without_credentials(environment):
     """Returns the variables for downloaded tools, which must not see tokens and AWS credentials."""
     return {name: value for name, value in environment.items()
-            if name == "BAO_BINARY" or not name.startswith(("VAULT_", "BAO_", "AWS_"))}
+            if name in ("VAULT_BINARY", "BAO_BINARY") or not name.startswith(("VAULT_", "BAO_", "AWS_"))}

@@ -12,7 +12,7 @@ from . import console
 
 # Any other variable could lead to a real cluster or account, or make a program run the user's code.
 INHERITED = ("COLORTERM", "LANG", "LC_ALL", "LC_CTYPE", "NO_COLOR", "TERM", "TERMINFO", "TZ", "USER")
-FOR_SERVERS = (*INHERITED, "BAO_BINARY", "PATH", "TMPDIR")
+FOR_SERVERS = (*INHERITED, "PATH", "TMPDIR")
 WITHOUT_AWS = {"AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull, "AWS_EC2_METADATA_DISABLED": "true"}
 
 

@@ -51,11 +51,11 @@ def options():
     return ["--enable-native-access=ALL-UNNAMED", "-Dlocalstack=process", f"-Dbasedir={ROOT}", "-cp", classpath]
 
 
-def install(*tools):
+def install(*tools, title="Installing local servers"):
     # Without a name, tools/install would install everything.
     if not tools:
         return
-    console.run("Installing local servers", [ROOT / "tools" / "install", *tools], TARGET / "install.log",
+    console.run(title, [ROOT / "tools" / "install", *tools], TARGET / "install.log",
                 without_credentials(os.environ), on_line=str.rstrip)
 
 

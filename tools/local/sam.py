@@ -13,7 +13,7 @@ def prepare_local_invoke() -> None:
     if not docker.is_running(environment):
         raise console.ScriptError(docker.NO_ENGINE)
     docker.provide(docker.LAMBDA_IMAGE, "sam-image", os.environ, in_ci=False)
-    program.install("linters")
+    program.install("linters", title="Installing SAM CLI")
     if program.is_outdated(BUILT_TEMPLATE, program.ROOT / "template.yaml"):
         console.run("Running sam build", [INSTALL_FOLDER / "linters" / "bin" / "python", "-m", "samcli", "build"],
                     program.TARGET / "sam-build.log", {**without_credentials(environment), "SAM_CLI_TELEMETRY": "0"},

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
@@ -15,6 +16,7 @@ import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalCluster;
 
 /** One recovery through the API and one undo with a pause. Keep it short: ./test runs it. */
+@Tag("both-products")
 final class RecoverAndUndoIT {
   private static final Map<String, String> SECRET = Map.of("password", "correct horse");
 

@@ -25,15 +25,18 @@ import java.util.stream.Stream;
 import mockwebserver3.MockWebServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Types the tutorial into the playground, as a user whose own settings all lead to a decoy. */
+@Tag("both-products")
 final class TutorialIT {
   private static final String PROMPT = "(playground) ~ $ ";
   private static final Pattern KEY = Pattern.compile("(?m)^  ([\\w+/=]{44,})\\r?$");
@@ -180,7 +183,9 @@ final class TutorialIT {
                 "-c",
                 START,
                 System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1")
+                "-XX:TieredStopAtLevel=1",
+                "-Dproduct=" + Product.chosen(),
+                "-Dserver=" + Product.chosen().program())
             .map(Printable::shellWord)
             .collect(Collectors.joining(" "));
     return new Terminal(folder, userWithDecoys(folder)).run("exec " + command, answers);
@@ -224,7 +229,6 @@ final class TutorialIT {
     variables.put("AWS_EC2_METADATA_DISABLED", "true");
     variables.put("HOME", folder.toString());
     variables.put("PATH", bin + ":" + System.getenv("PATH"));
-    variables.put("BAO_BINARY", InstalledTools.openBao().toString());
     variables.put("PYTHONPATH", InstalledTools.projectFolder().resolve("tools").toString());
     variables.put("TERM", "vt100");
     return variables;

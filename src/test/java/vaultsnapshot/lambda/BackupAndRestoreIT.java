@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The product in one test: back up a cluster, lose a secret, restore the snapshot. */
+@Tag("both-products")
 final class BackupAndRestoreIT {
   private static final Map<String, String> SECRET = Map.of("password", "correct horse");
 

@@ -28,7 +28,7 @@ import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.SamCli;
 
 /**
- * Backs up a real OpenBao, recovers a destroyed secret, and undoes an accident. {@code ./demo}
+ * Backs up a real server, recovers a destroyed secret, and undoes an accident. {@code ./demo}
  * builds and runs it.
  */
 public final class Demo {
@@ -54,7 +54,7 @@ public final class Demo {
   /** Runs the demo. With {@code --sam-local}, SAM CLI runs the function in Docker. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Instant start = Instant.now();
-    say("Starting OpenBao and a local S3 ...");
+    say("Starting the server and a local S3 ...");
     try (LocalCluster vault = LocalCluster.start(1);
         WorkFolder folder = WorkFolder.temporary("demo")) {
       Demo demo = new Demo(vault, folder);

@@ -17,6 +17,7 @@ import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
@@ -65,8 +66,8 @@ public final class Playground {
   }
 
   private static Map<String, String> start() throws IOException {
-    System.err.println("Starting OpenBao and a local S3 ...");
-    LocalCluster vault = LocalCluster.start(1);
+    System.err.println("Starting the server and a local S3 ...");
+    LocalCluster vault = LocalCluster.startWithAutopilot(Product.chosen(), 1);
     DemoCluster cluster = new DemoCluster(vault);
     cluster.enableKv();
     Map<String, String> function = cluster.install();
@@ -103,7 +104,7 @@ public final class Playground {
   private static Path installPrograms(WorkFolder folder, Path home) throws IOException {
     Path bin = folder.folder("bin");
     for (String name : List.of("vault", "bao")) {
-      Files.createSymbolicLink(bin.resolve(name), InstalledTools.openBao().toAbsolutePath());
+      Files.createSymbolicLink(bin.resolve(name), Product.chosen().program().toAbsolutePath());
     }
     // Java ignores HOME, and would find the user's real home directory.
     writeScript(

@@ -21,15 +21,18 @@ public final class InstalledTools {
 
   /** Returns the OpenBao server. The variable {@code BAO_BINARY} selects another one. */
   public static Path openBao() {
-    return Optional.ofNullable(System.getenv("BAO_BINARY"))
-        .filter(path -> !path.isBlank())
-        .map(Path::of)
-        .orElseGet(() -> installed("openbao", "bao"));
+    return ownServer("BAO_BINARY").orElseGet(() -> installed("openbao", "bao"));
   }
 
-  /** Returns HashiCorp's Vault server. */
+  /** Returns HashiCorp's Vault server. The variable {@code VAULT_BINARY} selects another one. */
   static Path vault() {
-    return installed("vault", "bin/vault");
+    return ownServer("VAULT_BINARY").orElseGet(() -> installed("vault", "bin/vault"));
+  }
+
+  private static Optional<Path> ownServer(String variable) {
+    return Optional.ofNullable(System.getenv(variable))
+        .filter(path -> !path.isBlank())
+        .map(Path::of);
   }
 
   /** Returns Vault 1.19.0, and skips the test without it. */
