@@ -358,6 +358,7 @@ final class HistoryIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void documentedWorkflowPassesOnlyWithARecentSnapshot() throws Exception {
     Machine.assumeLinux("GNU tar");
     secrets.write("canary", Map.of("value", "the-canary-value"));
