@@ -19,6 +19,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.merge.Denials;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -93,9 +94,17 @@ final class ManualRevert {
   private RevertStep rollbacks(Predicate<FullPath> isWritten) {
     List<String> commands =
         changes(isWritten).flatMap(change -> rollback(change).stream()).toList();
+    boolean mayBeEvicted =
+        changes(isWritten)
+            .anyMatch(
+                change -> change.has(Omission.UNREADABLE_LIMITS) && rollback(change).isPresent());
     return new RevertStep(
-        "If this run was a mistake, you can roll back %s. This doesn't ask, and also replaces later writes:"
-            .formatted(Amounts.count(commands.size(), "KV value")),
+        "If this run was a mistake, you can roll back %s.%s This doesn't ask, and also replaces later writes:"
+            .formatted(
+                Amounts.count(commands.size(), "KV value"),
+                mayBeEvicted
+                    ? " That fails if the mount's max_versions, which your token can't read, has evicted the version."
+                    : ""),
         commands,
         List.of(
             "If several mistaken runs overwrote a secret, use only the earliest run's rollback for it. Each rollback adds a version, so max_versions could evict the one that you need.",

@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.plan;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * An earlier KV v2 version that stays readable.
+ * An earlier KV v2 version that stays readable, unless a {@code max_versions} that the token can't
+ * read evicts it.
  *
  * @param secret the secret's path in the running cluster
  * @param expires whether it has a future deletion time, for which {@code vault kv rollback} refuses

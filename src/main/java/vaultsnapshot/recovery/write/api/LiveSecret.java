@@ -141,7 +141,10 @@ public final class LiveSecret {
   Optional<FormerVersion> formerVersion(SecretLimits limits)
       throws IOException, InterruptedException {
     long number = versions.current();
-    return versions.isReadable(number) && keepsCurrentVersion(limits)
+    // An unreadable max_versions only evicts the version if it is 1, and a rollback then just
+    // fails.
+    boolean isLikelyKept = limits.mayBeLower() && !limits.keepsOneVersion();
+    return versions.isReadable(number) && (isLikelyKept || keepsCurrentVersion(limits))
         ? Optional.of(
             new FormerVersion(
                 engine.api().namespace(),
