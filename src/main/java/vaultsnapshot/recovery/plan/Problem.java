@@ -33,6 +33,10 @@ public enum Problem implements Note.Code {
    * their number.
    */
   ONLY_DELETED_SECRETS,
+  /**
+   * The requested path is a whole namespace. If the cluster lacks it, the note's paths are what can
+   * be recovered after recreating it.
+   */
   IS_NAMESPACE,
   NAMESPACE_UNAVAILABLE,
   OUTSIDE_MOUNTS,

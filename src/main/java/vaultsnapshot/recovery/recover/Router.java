@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -166,7 +167,10 @@ final class Router {
       return Optional.of(MergeSkipReason.OWN_KEYS.note());
     }
     if (wanted.path().equals(prefix)) {
-      return Optional.of(Problem.IS_NAMESPACE.note());
+      return Optional.of(
+          namespace.isEmpty() || cluster.hasNamespace(namespace)
+              ? Problem.IS_NAMESPACE.note()
+              : Problem.IS_NAMESPACE.about(recoverableAfterRecreating(namespace)));
     }
     if (!wanted.target().startsWith(prefix)) {
       throw new InvalidInputException(
@@ -181,6 +185,20 @@ final class Router {
       return Optional.of(Problem.NAMESPACE_UNAVAILABLE.note());
     }
     return Optional.empty();
+  }
+
+  /** Returns the paths of a deleted namespace that Vault's API can write into a new one. */
+  private List<FullPath> recoverableAfterRecreating(String namespace) {
+    List<FullPath> paths = new ArrayList<>();
+    for (NamespacedMount mount : older.all()) {
+      if (mount.namespace().equals(namespace)
+          && !mount.entry().isPermanent()
+          && ApiKind.of(mount.entry()).isPresent()) {
+        paths.add(mount.path());
+      }
+    }
+    paths.add(FullPath.of(namespace, "sys/policies/acl/"));
+    return paths;
   }
 
   private boolean goesThroughApi(WantedPath wanted, NamespacedMount mount, ApiKind kind)

@@ -16,6 +16,9 @@ final class ProblemTexts {
   static final String ALIAS_WARNING =
       "\nWarning: If that alias belongs to a disabled or restricted entity, deleting it lifts those restrictions for the user.";
 
+  private static final String DELETED_NAMESPACE =
+      "If it was deleted, only 'restore' brings back its logins, and that loses all later writes in the cluster. For its secrets and policies alone, recreate it with 'bao namespace create', and then ";
+
   private ProblemTexts() {}
 
   static String of(Problem code, NoteText note) {
@@ -53,9 +56,16 @@ final class ProblemTexts {
       case ONLY_DELETED_SECRETS ->
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
               .formatted(note.ownPath(), note.count(0, "secret"));
-      case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
+      case IS_NAMESPACE ->
+          note.note().paths().isEmpty()
+              ? "This is a namespace. Specify the mounts or items in it."
+              : "This namespace doesn't exist, or your token can't use it. "
+                  + DELETED_NAMESPACE
+                  + note.recoverOthers();
       case NAMESPACE_UNAVAILABLE ->
-          "This path's namespace doesn't exist, or your token can't use it. Check the namespace and your token's policies.";
+          "This path's namespace doesn't exist, or your token can't use it. "
+              + DELETED_NAMESPACE
+              + "recover them by their paths.";
       case OUTSIDE_MOUNTS ->
           "This storage entry belongs to no mount, so only a full cluster 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->

@@ -44,6 +44,9 @@ final class CodesPage {
           entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
           entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
+          entry(
+              Problem.IS_NAMESPACE,
+              "The path is a whole namespace. If the cluster lacks it, `paths` lists what can be recovered after recreating it"),
           entry(Notice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
           entry(
               Notice.CLUSTER_NEEDS_ATTENTION,
