@@ -292,7 +292,7 @@ public record DataApi(
       throw response.failure(
           response.body().contains("invalid token")
               ? VaultErrorHints.INVALID_TOKEN
-              : "If your token has expired, run 'vault login'. Otherwise, check that its policy allows this request. Recovering an item requires read and write access to it, and for a KV v2 secret, read access to its metadata. Vault also returns 403 for a mount that doesn't exist, so check the path with 'vault secrets list'");
+              : "If your token has expired, run 'vault login'. Otherwise, check that its policy allows this request. Vault also returns 403 for a mount that doesn't exist, so check the path with 'vault secrets list'");
     }
     if (response.status() == 404) {
       throw response.failure("Check the path, and that 'vault secrets list' shows its engine");

@@ -110,7 +110,8 @@ public record VaultResponse(
   public VaultException failure(String hint) {
     String answer =
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
-    return exception(hint.isEmpty() ? answer : answer + ". " + hint)
+    String facts = status == 403 ? answer + ". " + DeniedRequest.describe(request) : answer;
+    return exception(hint.isEmpty() ? facts : facts + ". " + hint)
         .withObservation(answer)
         .withOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }

@@ -1,0 +1,41 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Printable;
+
+/** The sentence that says which request got a 403, because Vault's own message doesn't. */
+public final class DeniedRequest {
+  private static final String LABEL = "Denied request: ";
+  private static final Pattern ITEM =
+      Pattern.compile("(" + LABEL + "\\w+ '(?:[^/']+/){1,2}).*?'\\.");
+
+  private DeniedRequest() {}
+
+  /** Returns the sentence without its period. It has the path as a policy would list it. */
+  static String describe(VaultRequest request) {
+    String verb =
+        switch (request.operation().method()) {
+          case "POST" -> "write";
+          case "DELETE" -> "delete";
+          default -> request.path().endsWith("?list=true") ? "list" : "read";
+        };
+    String encoded = request.path().replaceFirst("^/v1/", "").replaceFirst("\\?.*", "");
+    String path = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+    return "%s%s '%s'".formatted(LABEL, verb, Printable.line(path));
+  }
+
+  /**
+   * Cuts the denied path in a message down to its mount and endpoint, so that the denials of
+   * similar items compare as equal.
+   */
+  public static String withoutItem(String message) {
+    return ITEM.matcher(message).replaceFirst("$1");
+  }
+
+  /** Rewords the message of one item for a list of items with similar denials. */
+  public static String asExample(String message) {
+    return message.replace(LABEL, "First denied request: ");
+  }
+}
