@@ -2,6 +2,7 @@ package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -17,11 +18,15 @@ import vaultsnapshot.cli.pause.PauseTexts;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoticeTexts;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
+import vaultsnapshot.cli.plan.text.PlanRecap;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -49,12 +54,22 @@ public final class ApprovalPrompt {
    */
   private static final int ATTEMPTS = 3;
 
+  /**
+   * The rows to allow for the reply to a menu choice, such as a warning or a saved plan's commands.
+   */
+  private static final int ROWS_OF_REPLY = 10;
+
+  private static final String PAGER_CHOICES = "q for the menu (where 'd PATH' shows one path)";
+
   private final Inputs inputs;
   private final CommandContext context;
   private final Set<FullPath> excluded;
   private final OlderOption older;
   private PreparedRun run;
   private PlanReport report;
+
+  /** The rows that were printed from the plan's header on, or from its last recap on. */
+  private int rowsShown;
 
   record Inputs(
       CommandContext context,
@@ -104,7 +119,9 @@ public final class ApprovalPrompt {
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
             && plan.notices().isEmpty();
     if (!foundNothing && (!inputs.options().json() || asks())) {
-      context.printPlan(firstView());
+      List<Line> view = firstView();
+      context.printPlan(view);
+      rowsShown = Line.height(view, context.layouts().out());
     } else if (!report.takesBackup()) {
       context.printLines(renderer().backup());
     }
@@ -197,14 +214,12 @@ public final class ApprovalPrompt {
     int mistakes = 0;
     while (run.plan().canApply()) {
       Optional<TargetCluster> host = hostToType();
-      context.print(options());
       String answer =
-          context.askForLine(
+          ask(
               host.map(cluster ->
                       "To apply this to the cluster, type its host name (%s): "
                           .formatted(cluster.hostNames().getFirst()))
-                  .orElse("Apply? [y/N] "),
-              "an answer");
+                  .orElse("Apply? [y/N] "));
       if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
           .anyMatch(answer::equalsIgnoreCase)) {
         confirmHost(inputs.pauseOptions().confirmed().or(() -> Optional.of(answer)));
@@ -231,6 +246,23 @@ public final class ApprovalPrompt {
       }
     }
     return true;
+  }
+
+  /** Shows the menu and the question, after a recap if the plan's header is out of sight. */
+  private String ask(String question) throws IOException, InterruptedException {
+    String prompt = options() + "\n" + question;
+    PlanRecap recap = recap();
+    if (recap.isNeededAfter(rowsShown, prompt)) {
+      context.printLines(recap.lines());
+      rowsShown = Line.height(recap.lines(), context.layouts().out());
+    }
+    rowsShown += recap.heightOf(prompt) + ROWS_OF_REPLY;
+    context.print(options());
+    return context.askForLine(question, "an answer");
+  }
+
+  private PlanRecap recap() {
+    return new PlanRecap(report, context.layouts().out(), context.clock().instant());
   }
 
   private boolean allows(Question question) {
@@ -298,11 +330,34 @@ public final class ApprovalPrompt {
   }
 
   private void showDetails(List<FullPath> paths) throws IOException, InterruptedException {
-    List<Line> lines = paths.isEmpty() ? renderer().details() : renderer().detailsOf(under(paths));
+    List<Line> lines =
+        new ArrayList<>(paths.isEmpty() ? allDetails() : renderer().detailsOf(under(paths)));
     if (lines.isEmpty()) {
       context.warn("The plan has nothing at that path.");
+      return;
     }
-    Pager.show(context, lines, "q for the menu (where 'd PATH' shows one path)", options());
+
+    Layout layout = context.layouts().out();
+    rowsShown = (paths.isEmpty() ? 0 : rowsShown) + Line.height(lines, layout);
+    // Page the recap too. After a full last page, it would scroll unread lines off the screen.
+    PlanRecap recap = recap();
+    boolean hasRecap = recap.isNeededAfter(rowsShown, options() + "\n" + PAGER_CHOICES);
+    if (hasRecap) {
+      lines.addAll(recap.lines());
+    }
+    if (Pager.show(context, lines, PAGER_CHOICES, options()) && hasRecap) {
+      rowsShown = Line.height(recap.lines(), layout);
+    }
+  }
+
+  private List<Line> allDetails() {
+    List<Line> lines = new ArrayList<>(renderer().details());
+    if (report.operation() == PlanReport.Operation.UNDO
+        && !context.placement().prints(TextKind.EXPLANATION)) {
+      String advice = NoticeTexts.afterAttack(report.suggestions());
+      lines.addAll(Line.wrap("", advice, Layout.Colour.NONE, context.layouts().out()));
+    }
+    return lines;
   }
 
   /** Recomputes the plan as if these paths had been passed to {@code --exclude}. */

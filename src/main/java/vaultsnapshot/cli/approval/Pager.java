@@ -11,12 +11,13 @@ final class Pager {
   private Pager() {}
 
   /**
-   * Prints the lines page by page, until the user answers anything but Enter.
+   * Prints the lines page by page, until the user answers anything but Enter. Returns whether all
+   * were printed.
    *
    * @param choices the text that follows "Enter for more," in the question after each page
    * @param menu the text that the caller prints after the last page. Each page leaves room for it
    */
-  static void show(CommandContext context, List<Line> lines, String choices, String menu)
+  static boolean show(CommandContext context, List<Line> lines, String choices, String menu)
       throws IOException, InterruptedException {
     Layout layout = context.layouts().out();
     String room = menu + "\n" + question(lines.size(), lines.size(), choices);
@@ -24,12 +25,13 @@ final class Pager {
     while (start < lines.size()) {
       if (start > 0
           && !context.ask(question(start, lines.size(), choices), "an answer").isEmpty()) {
-        return;
+        return false;
       }
       List<Line> page = Line.page(lines.subList(start, lines.size()), room, layout);
       Line.print(page, context.out(), layout);
       start += page.size();
     }
+    return true;
   }
 
   private static String question(int shown, int total, String choices) {

@@ -234,13 +234,8 @@ record DiffTexts(
     explainScope(intervals);
     intervals.stream()
         .filter(interval -> !interval.diff().changes().isEmpty())
-        .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
-        .ifPresent(worst ->
-            context.note(
-                "To list the changes in the interval ending %s, run:%s"
-                    .formatted(
-                        worst.until(),
-                        commands().diff(worst.from(), Optional.of(worst.to()), pathOptions()))));
+        .max(Comparator.comparingLong(DiffTexts::countRevertible))
+        .ifPresent(this::suggestCommands);
     if (!leftOut.isEmpty()) {
       context.note(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
@@ -251,6 +246,25 @@ record DiffTexts(
           .flatMap(interval -> recovery(interval).stream())
           .findFirst()
           .ifPresent(context::note);
+    }
+  }
+
+  private static long countRevertible(Interval interval) {
+    return interval.diff().count(Kind.DELETED) + interval.diff().count(Kind.CHANGED);
+  }
+
+  private void suggestCommands(Interval worst) {
+    context.note(
+        "To list the changes in the interval ending %s, run:%s"
+            .formatted(
+                worst.until(),
+                commands().diff(worst.from(), Optional.of(worst.to()), pathOptions())));
+    // With --path, the user gets a command for those paths instead.
+    if (scope.paths().isEmpty() && countRevertible(worst) > 0 && !worst.diff().otherCluster()) {
+      commands()
+          .render(SuggestedUndo.of(worst.from(), Optional.of(worst.to()), List.of()))
+          .ifPresent(
+              undo -> context.note("To see a plan that reverts them, run:" + undo + " --dry-run"));
     }
   }
 

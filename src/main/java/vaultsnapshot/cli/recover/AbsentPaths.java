@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
@@ -91,5 +93,11 @@ final class AbsentPaths {
             ? texts
             : new Folding(MAX_EXPLAINED).first(texts))
         .forEach(execution.context()::note);
+    // If backups have stopped, the newest snapshot can be older than the item.
+    if (!texts.isEmpty() && !areNamed && execution.interaction().terminal()) {
+      Instant takenAt = report.snapshots().getFirst().takenAt();
+      Instant now = execution.context().clock().instant();
+      execution.context().note("This snapshot is from %s.".formatted(Times.withAge(takenAt, now)));
+    }
   }
 }

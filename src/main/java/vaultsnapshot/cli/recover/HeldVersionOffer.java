@@ -12,9 +12,11 @@ import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.text.PlanRecap;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Note;
@@ -32,6 +34,7 @@ import vaultsnapshot.recovery.write.api.HeldVersion;
  */
 record HeldVersionOffer(
     SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+  private static final String QUESTION = "Apply? [y/N] ";
 
   /**
    * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
@@ -51,13 +54,19 @@ record HeldVersionOffer(
     }
     PlanReport report = recovery.execution().withBackup(report(write.get().plan()));
     CommandContext context = recovery.context();
-    context.printPlan(
-        PlanRenderer.of(report, context, context.placement().withoutDetails()).complete());
-    context.print(
+    List<Line> plan =
+        PlanRenderer.of(report, context, context.placement().withoutDetails()).complete();
+    String choices =
         "Answer y to roll back to this version, or n to decrypt the snapshot and recover from that instead."
             + (older.isOffered()
                 ? " If the damage is older, type o for [o]lder snapshots, or o 6h to start six hours ago."
-                : ""));
+                : "");
+    context.printPlan(plan);
+    PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
+    if (recap.isNeededAfter(Line.height(plan, recap.layout()), choices + "\n" + QUESTION)) {
+      context.printLines(recap.lines());
+    }
+    context.print(choices);
     if (!isAccepted(older)) {
       return Optional.empty();
     }
@@ -67,7 +76,7 @@ record HeldVersionOffer(
   private boolean isAccepted(OlderOption older) throws IOException, InterruptedException {
     String answer;
     do {
-      answer = recovery.context().askForLine("Apply? [y/N] ", "yes or no");
+      answer = recovery.context().askForLine(QUESTION, "yes or no");
     } while (older.matches(answer) && !older.choose(answer));
     return answer.matches("(?i)y|yes");
   }

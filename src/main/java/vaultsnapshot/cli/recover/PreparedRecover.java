@@ -8,6 +8,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PreparedRun;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
@@ -29,6 +30,7 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
    *
    * @param hasHistory whether the user is on a terminal and the S3 bucket has other snapshots, so
    *     that advice can suggest picking an interval with {@code undo}
+   * @param hints advice about the plan's changes, which a plan without changes omits
    */
   record Inputs(
       ClusterAccess access,
@@ -38,7 +40,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
       Optional<String> clusterName,
       boolean hasHistory,
       DeclinedPlans declined,
-      LaterEdits laterEdits) {}
+      LaterEdits laterEdits,
+      List<Hint> hints) {}
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
@@ -62,6 +65,7 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
                     planned.withheld().all()),
                 List.of(),
                 inputs.hasHistory()))
+        .withHints(plan().canApply() ? inputs.hints() : List.of())
         .withHints(
             inputs.laterEdits().hintsFor(plan(), file.location(), inputs.access().commands()));
   }

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
@@ -109,10 +110,19 @@ record SnapshotRecovery(
 
   /** Shows a plan, asks for approval, and applies it. */
   Outcome recover(
-      SnapshotPlan planned, OlderOption older, DeclinedPlans declined, LaterEdits laterEdits)
+      SnapshotPlan planned,
+      OlderOption older,
+      DeclinedPlans declined,
+      LaterEdits laterEdits,
+      List<Hint> hints)
       throws IOException, InterruptedException {
     PreparedRecover prepared =
-        prepare(planned.with(withOptions(planned.run())), older.isOffered(), declined, laterEdits);
+        prepare(
+            planned.with(withOptions(planned.run())),
+            older.isOffered(),
+            declined,
+            laterEdits,
+            hints);
     RunResult result;
     if (execution.saved().isPresent()) {
       result = execution.run(prepared);
@@ -133,7 +143,8 @@ record SnapshotRecovery(
    */
   ApprovalPrompt viewOf(SnapshotPlan empty) throws IOException, InterruptedException {
     return execution.promptFor(
-        prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE), OlderOption.none(context()));
+        prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE, List.of()),
+        OlderOption.none(context()));
   }
 
   /** Returns the text of a notice from a plan that isn't shown. */
@@ -151,7 +162,11 @@ record SnapshotRecovery(
   }
 
   private PreparedRecover prepare(
-      SnapshotPlan planned, boolean hasHistory, DeclinedPlans declined, LaterEdits laterEdits)
+      SnapshotPlan planned,
+      boolean hasHistory,
+      DeclinedPlans declined,
+      LaterEdits laterEdits,
+      List<Hint> hints)
       throws IOException, InterruptedException {
     OpenedSnapshot opened = planned.opened();
     return new PreparedRecover(
@@ -163,7 +178,8 @@ record SnapshotRecovery(
             target.nameIn(opened),
             hasHistory,
             declined,
-            laterEdits),
+            laterEdits,
+            hints),
         planned.run());
   }
 

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class SnapshotSearch {
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
+  private Optional<Entry> lastRejected = Optional.empty();
   private final Map<Note, String> kvUpgrades = new LinkedHashMap<>();
 
   /** The request and exclusions from which the search makes a plan for each snapshot. */
@@ -93,6 +95,16 @@ final class SnapshotSearch {
   }
 
   /**
+   * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
+   * candidate meets it, that is the snapshot after which the search started.
+   */
+  Instant oldestRejected() throws IOException, InterruptedException {
+    return lastRejected.isPresent()
+        ? lastRejected.get().time()
+        : older.history().get(older.start() - 1).orElseThrow().time();
+  }
+
+  /**
    * Returns advice about the mounts that are KV v1 in a searched snapshot, unless the user has seen
    * it. An upgrade changes no secret, so the search doesn't stop for it.
    */
@@ -144,7 +156,10 @@ final class SnapshotSearch {
           context.note("Reading " + entry.location());
         }
         Optional<OpenedSnapshot> opened = open(downloads, entry);
-        return opened.isPresent() && examine(opened.get(), query, goal, downloads);
+        if (opened.isPresent() && !examine(opened.get(), query, goal, downloads)) {
+          lastRejected = Optional.of(entry);
+        }
+        return found.isPresent();
       });
     }
     if (found.isPresent() && context.terminal()) {

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
@@ -75,6 +76,10 @@ final class SnapshotWalk implements AutoCloseable {
   private Optional<AbsentPaths> absentPaths = Optional.empty();
   private OlderOption option;
   private LaterEdits laterEdits = LaterEdits.NONE;
+
+  /** When the change was made that the current plan reverts, if a search has narrowed that down. */
+  private List<Hint> timeOfChange = List.of();
+
   private Set<String> namespaces = Set.of();
   private boolean foundKvUpgrade;
 
@@ -205,7 +210,7 @@ final class SnapshotWalk implements AutoCloseable {
 
   private Event review() throws IOException, InterruptedException {
     option = optionAt(plan().opened().file());
-    Outcome result = recovery.recover(plan(), option, declined, laterEdits);
+    Outcome result = recovery.recover(plan(), option, declined, laterEdits, timeOfChange);
     outcome = Optional.of(result);
     plan = Optional.of(plan().with(result.run()));
     request = request.with(result.run().request().selection().with(request.selection().paths()));
@@ -284,12 +289,12 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private String describeSnapshot() {
-    return argument.equals("newest")
-        ? "the newest snapshot"
-        : "the snapshot of "
-            + Times.withAge(
-                outcome.orElseThrow().report().snapshots().getFirst().takenAt(),
-                context.clock().instant());
+    String time =
+        Times.withAge(
+            outcome.orElseThrow().report().snapshots().getFirst().takenAt(),
+            context.clock().instant());
+    return (argument.equals("newest") ? "the newest snapshot (%s)" : "the snapshot of %s")
+        .formatted(time);
   }
 
   private void showPostponed() throws IOException, InterruptedException {
@@ -337,11 +342,26 @@ final class SnapshotWalk implements AutoCloseable {
       plan = found;
       postponed = Optional.empty();
       isExhausted = false;
+      timeOfChange = describeChange(search, pass);
       if (search.reason() == Reason.DECLINED) {
         compareWithDeclined(seen);
       }
     }
     return planned();
+  }
+
+  /**
+   * A search for a difference stops at the latest change, which can be a good edit that followed
+   * the damage. The user can only tell by its time.
+   */
+  private List<Hint> describeChange(Search search, SnapshotSearch pass)
+      throws IOException, InterruptedException {
+    if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.MATCHING) {
+      return List.of();
+    }
+    String period = Times.between(plan().opened().takenAt(), pass.oldestRejected());
+    String advice = before(plan().location()).isPresent() ? " Type o for an earlier one." : "";
+    return List.of(Hint.ofPlan("Reverts a change made %s.%s".formatted(period, advice)));
   }
 
   private OpenSnapshot unsealSearched(SealedSnapshot sealed)

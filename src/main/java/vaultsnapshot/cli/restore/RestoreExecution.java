@@ -16,6 +16,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.restore.RestorePlan;
@@ -33,6 +34,8 @@ import vaultsnapshot.recovery.restore.send.TickGuard;
  * and prints the next steps.
  */
 final class RestoreExecution {
+  private static final int PROMPT_ROWS = 2;
+
   private final CommandContext context;
   private final RestoreArguments arguments;
   private final PreparedRestore prepared;
@@ -89,7 +92,14 @@ final class RestoreExecution {
                     arguments.listAll(),
                     folding)
                 .stripTrailing();
-    context.print(text.apply(folding(Folding.PLAN_LINES, text)));
+    String shown = text.apply(folding(Folding.PLAN_LINES, text));
+    context.print(shown);
+    Layout layout = context.layouts().out();
+    int rows = layout.wrap(shown).lines().mapToInt(layout.window()::rowsOf).sum();
+    boolean prompts = context.terminal() && !arguments.dryRun() && arguments.confirmed().isEmpty();
+    if (prompts && rows + PROMPT_ROWS > layout.window().rows()) {
+      context.print("\n" + RestoreTexts.recap(snapshot, takenAt, plan).stripTrailing());
+    }
     DoubtfulTime.warn(context, snapshot, plan.comparison().meta().index());
   }
 

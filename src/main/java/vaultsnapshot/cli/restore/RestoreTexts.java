@@ -73,6 +73,21 @@ final class RestoreTexts {
         + row("Required", needed(plan.comparison()), String.join("\n", plan.needs()));
   }
 
+  /** Returns what the user must see at the prompt, if the start of the plan has scrolled away. */
+  static String recap(SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan) {
+    String source =
+        takenAt
+            .map(time -> "the snapshot of " + Times.withAge(time, Instant.now()))
+            .orElseGet(() -> Printable.line(snapshot.location()));
+    return "In short: this replaces all data of %s with %s. Expect downtime.\n"
+            .formatted(plan.target().address(), source)
+        + plan.impact()
+            .consequences()
+            .map(found -> new ConsequenceTexts(found, false, new Folding(1)).access())
+            .orElse("")
+        + row("Lost", lost(plan));
+  }
+
   /** Returns the rows that say which snapshot goes into which cluster. */
   private static String header(
       SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan, DamageTexts damage) {

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -11,6 +12,7 @@ import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
@@ -53,6 +55,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
 
   private <T> Optional<T> readTyped(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean maySkip)
       throws IOException, InterruptedException {
+    heading().ifPresent(context.err()::println);
     while (true) {
       context.err().print("Enter " + next(keys) + " (hidden): ");
       context.err().flush();
@@ -76,6 +79,24 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
         }
       }
     }
+  }
+
+  /** Returns the line that says what the keys are for, because no plan has named that yet. */
+  private Optional<String> heading() {
+    if (request.owner() == KeyRequest.Owner.RUNNING_CLUSTER) {
+      return context
+          .environment()
+          .text("VAULT_ADDR")
+          .or(() -> context.environment().text("BAO_ADDR"))
+          .map(address -> "Keys for the cluster at %s:".formatted(Printable.line(address)));
+    }
+    return request
+        .subject()
+        .map(snapshot ->
+            "Keys for %s, taken %s:"
+                .formatted(
+                    Printable.line(snapshot.location()),
+                    Amounts.ago(Duration.between(snapshot.takenAt(), context.clock().instant()))));
   }
 
   /**

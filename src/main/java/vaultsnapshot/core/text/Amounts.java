@@ -1,5 +1,6 @@
 package vaultsnapshot.core.text;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,5 +34,16 @@ public final class Amounts {
       unit++;
     }
     return String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
+  }
+
+  /** Returns how long ago something happened, such as "3 hours ago". */
+  public static String ago(Duration age) {
+    if (age.toMinutes() < 1) {
+      return "just now";
+    }
+    if (age.toHours() < 2) {
+      return count(age.toMinutes(), "minute") + " ago";
+    }
+    return (age.toDays() < 2 ? count(age.toHours(), "hour") : count(age.toDays(), "day")) + " ago";
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
@@ -100,7 +101,8 @@ public final class NoticeTexts {
                   + "\nEach gets exactly the contents that it had in the snapshot, so revoke those users, secret IDs and certificates again. Its tokens aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
-      case ADDED_SINCE, ISSUED_SINCE -> kept(note.suggest(), List.of(note.note())).orElse("");
+      case ADDED_SINCE, ISSUED_SINCE ->
+          kept(note.suggest(), List.of(note.note()), Placement.COMPLETE).orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
               + firstPaths(note);
@@ -162,7 +164,8 @@ public final class NoticeTexts {
   }
 
   /** Combines a result's notices about the items, secret IDs and tokens that an undo has kept. */
-  public static Optional<String> kept(Suggestions suggest, List<Note> notices) {
+  public static Optional<String> kept(
+      Suggestions suggest, List<Note> notices, Placement placement) {
     List<String> counts = new ArrayList<>();
     List<String> toRevoke = new ArrayList<>();
     Optional<Note> added = notices.stream().filter(note -> note.is(Notice.ADDED_SINCE)).findFirst();
@@ -175,23 +178,35 @@ public final class NoticeTexts {
         }
       }
     }
+    if (counts.isEmpty()) {
+      return Optional.empty();
+    }
+    String kept = "Kept %s.".formatted(String.join(", ", counts).replaceFirst("(.*), ", "$1 and "));
+    if (!placement.prints(TextKind.EXPLANATION)) {
+      return Optional.of(kept);
+    }
+
     List<String> steps = new ArrayList<>();
     if (!toRevoke.isEmpty()) {
       steps.add("revoke those " + String.join(" and ", toRevoke));
     }
     if (added.isPresent()) {
-      steps.add(
-          "review the items:"
-              + suggest.commands().diff(suggest.snapshot(), Optional.empty(), List.of()));
+      steps.add(reviewItems(suggest));
     }
-    return counts.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "Kept %s. After an attack, %s%s"
-                .formatted(
-                    String.join(", ", counts).replaceFirst("(.*), ", "$1 and "),
-                    String.join(", and ", steps),
-                    added.isPresent() ? "" : "."));
+    return Optional.of(
+        "%s After an attack, %s%s"
+            .formatted(kept, String.join(", and ", steps), added.isPresent() ? "" : "."));
+  }
+
+  /** Returns the advice that a compact result leaves to the details of an undo's plan. */
+  public static String afterAttack(Suggestions suggest) {
+    return "'undo' keeps newer items, secret IDs and tokens. After an attack, revoke those secret IDs and tokens, and "
+        + reviewItems(suggest);
+  }
+
+  private static String reviewItems(Suggestions suggest) {
+    return "review the items:"
+        + suggest.commands().diff(suggest.snapshot(), Optional.empty(), List.of());
   }
 
   private static String firstPaths(NoteText note) {

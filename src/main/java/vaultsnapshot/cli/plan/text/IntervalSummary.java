@@ -36,17 +36,23 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
       gaps.add(Amounts.count(diff.unreadable().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
-    // Added items are only named if there are no other changes, because users look for what was
-    // lost.
+    // Added items are only named if they can block clients, or there are no other changes, because
+    // users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     return new IntervalSummary(
         changes.stream()
-            .filter(change -> hasOnlyAdded || change.kind() != Kind.ADDED)
-            .sorted(Comparator.comparingInt(change -> ORDER.indexOf(change.kind())))
+            .filter(change -> hasOnlyAdded || canBreakClients(change))
+            .sorted(
+                Comparator.comparingInt((Change change) -> ORDER.indexOf(change.kind()))
+                    .thenComparing(change -> !canBreakClients(change)))
             .limit(MAX_LINES)
             .toList(),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         gaps);
+  }
+
+  private static boolean canBreakClients(Change change) {
+    return change.kind() != Kind.ADDED || Restriction.at(change.path()).isPresent();
   }
 
   /**
@@ -83,14 +89,17 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     return String.join(", ", parts(named));
   }
 
-  /** Returns a line for each deleted or changed path. The other counts follow the last one. */
+  /**
+   * Returns a line for each change that can break clients. The other counts follow the last one.
+   */
   public List<String> lines(Layout layout, int indent) {
-    if (first.isEmpty() || first.getFirst().kind() == Kind.ADDED) {
+    int named = (int) first.stream().filter(IntervalSummary::canBreakClients).count();
+    if (named == 0) {
       return List.of(text(layout, indent));
     }
-    List<String> parts = parts(first.size());
-    List<String> lines = new ArrayList<>(parts.subList(0, first.size() - 1));
-    List<String> end = parts.subList(first.size() - 1, parts.size());
+    List<String> parts = parts(named);
+    List<String> lines = new ArrayList<>(parts.subList(0, named - 1));
+    List<String> end = parts.subList(named - 1, parts.size());
     String joined = String.join(", ", end);
     lines.addAll(indent + joined.length() <= layout.window().columns() ? List.of(joined) : end);
     return lines;

@@ -86,7 +86,7 @@ public record ResultRenderer(
                 .toList(),
             report.cluster().namespace())
         .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
-    NoticeTexts.kept(report.suggestions(), result.notices())
+    NoticeTexts.kept(report.suggestions(), result.notices(), placement)
         .ifPresent(line -> lines.addAll(text(line, Colour.NONE)));
     result.notices().stream()
         .filter(note -> !NoticeTexts.isAboutKept(note))
@@ -367,7 +367,18 @@ public record ResultRenderer(
         remaining(note -> note.is(MergeSkipReason.EDITED_OUTSIDE)).stream()
             .map(report.suggestions()::path)
             .toList();
-    return (outside.isEmpty()
+    List<String> restrictions =
+        report.plan().skipped().stream()
+            .filter(skip -> skip.category() == Category.ADDED)
+            .map(Skip::path)
+            .filter(path -> Restriction.at(path.text()).isPresent())
+            .map(report.suggestions()::path)
+            .toList();
+    return (restrictions.isEmpty()
+            ? ""
+            : " If clients are still blocked, check what was added: %s."
+                .formatted(Problems.firstOf(restrictions, ", ")))
+        + (outside.isEmpty()
             ? ""
             : " Not reverted, because written %s: %s. If the incident includes that, use wider times."
                 .formatted(Times.outside(report.window()), Problems.firstOf(outside, ", ")))

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
@@ -22,6 +23,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.text.Row.Marker;
 import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.core.vault.http.DeniedRequest;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -107,10 +109,32 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
         .values()
         .stream()
         .flatMap(skips ->
-            skips.getFirst().category() == Category.ABSENT
-                ? Stream.of(ofAbsent(skips))
-                : byReason(skips).stream())
+            switch (skips.getFirst().category()) {
+              case ABSENT -> Stream.of(ofAbsent(skips));
+              case ADDED -> ofAdded(skips).stream();
+              default -> byReason(skips).stream();
+            })
         .toList();
+  }
+
+  private List<Section> ofAdded(List<Skip> skips) {
+    VaultCommands vault = new VaultCommands(report.cluster().address());
+    List<Row> restrictions = new ArrayList<>();
+    List<Skip> others = new ArrayList<>();
+    for (Skip skip : skips) {
+      Restriction.at(skip.path().text())
+          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), vault))))
+          .ifPresentOrElse(restrictions::add, () -> others.add(skip));
+    }
+
+    List<Section> sections = new ArrayList<>();
+    if (!restrictions.isEmpty()) {
+      sections.add(new Section("Added and kept, but can block clients", true, restrictions));
+    }
+    if (!others.isEmpty()) {
+      sections.addAll(byReason(others));
+    }
+    return sections;
   }
 
   /**
@@ -142,7 +166,10 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
         skips.stream()
             .collect(
                 Collectors.groupingBy(
-                    skip -> notesOf(skip, List.of()), LinkedHashMap::new, Collectors.toList()));
+                    skip ->
+                        notesOf(skip, List.of()).stream().map(DeniedRequest::withoutItem).toList(),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
     alike.remove(List.<String>of());
     List<List<Skip>> groups =
         alike.values().stream()
@@ -166,7 +193,9 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
               title,
               isRisky,
               group.stream().map(skip -> row(skip, List::of)).toList(),
-              notesOf(group.getFirst(), group.stream().map(Skip::path).toList())));
+              notesOf(group.getFirst(), group.stream().map(Skip::path).toList()).stream()
+                  .map(DeniedRequest::asExample)
+                  .toList()));
     }
     sections.removeIf(section -> section.rows().isEmpty());
     return sections.stream().map(this::condensed).toList();

@@ -44,6 +44,12 @@ enum ShortenedPlanRisk {
     };
   }
 
+  /** Returns whether a change takes away something that was written after the snapshot. */
+  static boolean losesWork(PlannedChange change, TimeWindow window) {
+    return Stream.of(OUTSIDE, SEVERAL_WRITES, MOVED_ITEMS, REPLACED_IDENTITIES, CREDENTIALS)
+        .anyMatch(risk -> risk.appliesTo(change, window));
+  }
+
   /** Returns a line for each risk of a plan, with the first paths that have it. */
   static Stream<String> describe(PlanReport report) {
     return Stream.of(values()).flatMap(risk -> risk.lineFor(report).stream());

@@ -24,15 +24,12 @@ public final class Times {
 
   public static String withAge(Instant time, Instant now) {
     Duration age = Duration.between(time, now);
-    if (age.toMinutes() < 1) {
-      return full(time);
-    }
-    String amount =
-        age.toHours() < 2
-            ? Amounts.count(age.toMinutes(), "minute")
-            : Amounts.count(age.toHours(), "hour");
-    return "%s, %s ago"
-        .formatted(full(time), age.toDays() < 2 ? amount : Amounts.count(age.toDays(), "day"));
+    return age.toMinutes() < 1 ? full(time) : full(time) + ", " + Amounts.ago(age);
+  }
+
+  /** Describes an interval that starts on the day in a plan's header. */
+  public static String between(Instant start, Instant end) {
+    return "between %s and %s".formatted(brief(start, start), brief(end, start));
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */

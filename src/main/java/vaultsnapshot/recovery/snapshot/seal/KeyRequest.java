@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Describes the keys that a prompt asks the user for.
@@ -8,8 +10,16 @@ import java.util.List;
  * @param thresholds the possible numbers of required keys, in ascending order. Spare keys can have
  *     different thresholds, so there may be several
  * @param staticKeyId the ID of the requested static seal key, or empty for other kinds of keys
+ * @param subject the snapshot to decrypt, unless a notice before the prompt has named it
  */
-public record KeyRequest(Kind kind, Owner owner, List<Integer> thresholds, String staticKeyId) {
+public record KeyRequest(
+    Kind kind,
+    Owner owner,
+    List<Integer> thresholds,
+    String staticKeyId,
+    Optional<Subject> subject) {
+  public record Subject(String location, Instant takenAt) {}
+
   public enum Kind {
     UNSEAL,
     RECOVERY,
@@ -26,15 +36,20 @@ public record KeyRequest(Kind kind, Owner owner, List<Integer> thresholds, Strin
   }
 
   public static KeyRequest unsealKeys(Owner owner, int threshold) {
-    return new KeyRequest(Kind.UNSEAL, owner, List.of(threshold), "");
+    return new KeyRequest(Kind.UNSEAL, owner, List.of(threshold), "", Optional.empty());
   }
 
   public static KeyRequest recoveryKeys(Owner owner, List<Integer> thresholds) {
-    return new KeyRequest(Kind.RECOVERY, owner, thresholds, "");
+    return new KeyRequest(Kind.RECOVERY, owner, thresholds, "", Optional.empty());
   }
 
   public static KeyRequest staticKey(Owner owner, String id) {
-    return new KeyRequest(Kind.STATIC, owner, List.of(1), id);
+    return new KeyRequest(Kind.STATIC, owner, List.of(1), id, Optional.empty());
+  }
+
+  public KeyRequest about(String location, Instant takenAt) {
+    return new KeyRequest(
+        kind, owner, thresholds, staticKeyId, Optional.of(new Subject(location, takenAt)));
   }
 
   /** Returns the term for one such key in prompts, such as "unseal key". */

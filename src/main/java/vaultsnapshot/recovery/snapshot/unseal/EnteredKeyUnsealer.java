@@ -50,7 +50,9 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     OpenSnapshot opened =
         snapshot.seal().isShamir()
             ? dialog.ask(
-                KeyRequest.unsealKeys(owner, snapshot.requiredUnsealKeys()), snapshot::unseal)
+                KeyRequest.unsealKeys(owner, snapshot.requiredUnsealKeys())
+                    .about(snapshot.location(), snapshot.takenAt()),
+                snapshot::unseal)
             : unsealStatic(snapshot, owner);
     (owner == KeyRequest.Owner.RUNNING_CLUSTER ? clusterKeys : lastKeys)
         .replace(opened.unsealKeys());
@@ -80,7 +82,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
       return snapshot.staticKey(id, staticKeys.get()).clone();
     } catch (WrongKeyException notYetEntered) {
       return dialog.ask(
-          KeyRequest.staticKey(owner, id),
+          KeyRequest.staticKey(owner, id).about(snapshot.location(), snapshot.takenAt()),
           entered -> snapshot.staticKey(id, remember(entered)).clone());
     }
   }

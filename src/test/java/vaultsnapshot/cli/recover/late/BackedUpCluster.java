@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.CommandLineProcess;
@@ -33,7 +34,7 @@ import vaultsnapshot.support.servers.Terminal;
 final class BackedUpCluster implements AutoCloseable {
   private static final int COLUMNS = 100;
   private static final Pattern QUESTION =
-      Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\[q]uit:) \\z");
+      Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\[q]uit:|one\\s+path\\):) \\z");
   private static final Pattern KEY = Pattern.compile("key (\\d) of \\d \\(hidden\\): \\z");
 
   final OperatedCluster vault = new OperatedCluster(1);
@@ -110,6 +111,12 @@ final class BackedUpCluster implements AutoCloseable {
    * with the exit code.
    */
   String type(String commands, String... answers) throws IOException, InterruptedException {
+    return type(commands, _ -> {}, answers);
+  }
+
+  /** Also passes all output so far to an observer, before each key or answer is typed. */
+  String type(String commands, Consumer<String> atPrompt, String... answers)
+      throws IOException, InterruptedException {
     Deque<String> unused = new ArrayDeque<>(List.of(answers));
     String output =
         new Terminal(vault.file(""), variables)
@@ -119,11 +126,14 @@ final class BackedUpCluster implements AutoCloseable {
                   String end = text.substring(Math.max(0, text.length() - COLUMNS));
                   Matcher key = KEY.matcher(end);
                   if (key.find()) {
+                    atPrompt.accept(Terminal.screenOf(text));
                     return vault.keys().get(Integer.parseInt(key.group(1)) - 1);
                   }
-                  return QUESTION.matcher(end).find()
-                      ? Objects.requireNonNullElse(unused.poll(), "q")
-                      : "";
+                  if (!QUESTION.matcher(end).find()) {
+                    return "";
+                  }
+                  atPrompt.accept(Terminal.screenOf(text));
+                  return Objects.requireNonNullElse(unused.poll(), "q");
                 });
     String screen = Terminal.screenOf(output);
 

@@ -101,6 +101,8 @@ final class ScreensIT {
             .replaceAll("\\d\\d:\\d\\d:\\d\\d", "hh:mm:ss")
             // Just after midnight, a write keeps its date.
             .replaceAll("(?<=\\(|, )YYYY-MM-DDThh:mm:ssZ", "hh:mm:ss")
+            .replaceAll("(?<=and )YYYY-MM-DD ", "")
+            .replaceAll("taken .*:", "taken AGE:")
             .replaceAll(", \\d+ \\w+ ago", "")
             .replaceAll("(?m)^Client requests have been paused for .*\n", "")
             .replaceAll("[\\d.]+ (kB|s)\\b", "N $1")
@@ -129,7 +131,12 @@ final class ScreensIT {
   @Test
   void undoWithConflicts() throws Exception {
     assertThat(type(undo(), "d", "q"))
-        .containsSubsequence("Options:", "To keep it as is", "can only work between snapshots");
+        .containsSubsequence(
+            "Options:",
+            "To keep it as is",
+            "can only work between snapshots",
+            "After an attack",
+            "vault-snapshot diff ");
     assertScreen("undo", undo(), HOST);
   }
 

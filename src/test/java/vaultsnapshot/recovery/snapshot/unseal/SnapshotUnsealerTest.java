@@ -55,6 +55,7 @@ final class SnapshotUnsealerTest {
         .isTrue();
 
     assertThat(user.requests)
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("subject")
         .containsExactly(KeyRequest.unsealKeys(KeyRequest.Owner.RUNNING_CLUSTER, 3));
     assertThat(user.notices).isEmpty();
   }

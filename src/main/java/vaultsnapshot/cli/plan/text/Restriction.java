@@ -1,0 +1,40 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.VaultCommands;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
+
+/**
+ * The kinds of items that can lock clients out just by being added. {@code undo} deletes nothing,
+ * so they must stand out among other additions.
+ */
+enum Restriction {
+  QUOTA("sys/quotas/[^/]+/[^/]+"),
+  MFA_ENFORCEMENT("(.+/)?identity/mfa/login-enforcement/[^/]+");
+
+  private final Pattern paths;
+
+  Restriction(String paths) {
+    this.paths = Pattern.compile(paths);
+  }
+
+  static Optional<Restriction> at(String path) {
+    return Stream.of(values()).filter(kind -> kind.paths.matcher(path).matches()).findFirst();
+  }
+
+  /** Returns what an added item can cause, and what to do about it. */
+  String advice(FullPath item, VaultCommands vault) {
+    if (this == MFA_ENFORCEMENT) {
+      // Deleting an enforcement widens access, so there is no command to paste.
+      return "logins that it covers fail without MFA, so check that it is intended";
+    }
+    if (item.text().startsWith("sys/" + Quotas.OF_PAUSE)) {
+      return "belongs to a pause, so only 'end-pause' should remove it";
+    }
+    return "requests above its limit get HTTP 429"
+        + vault.delete("", item).map(". If it is a mistake, run:"::concat).orElse("");
+  }
+}
