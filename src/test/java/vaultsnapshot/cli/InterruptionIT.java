@@ -45,7 +45,7 @@ final class InterruptionIT {
    * Large enough to start an upload, but small enough for the buffer pool. So the command waits for
    * more data.
    */
-  private static final byte[] SNAPSHOT = SyntheticSnapshot.ofAtLeast(50_000_000, 135);
+  private static final byte[] SNAPSHOT = SyntheticSnapshot.withSeal(50_000_000, 135);
 
   @TempDir private Path folder;
   private final String bucket = "cli-" + UUID.randomUUID();

@@ -169,7 +169,7 @@ final class NodeOutageIT {
         .allSatisfy(error ->
             assertThat(error)
                 .contains("quorum may be lost", "docs/outage/quorum-lost.md")
-                .doesNotContain("firewalls", "standbyok"));
+                .doesNotContain("network.md", "standbyok"));
   }
 
   @Test
@@ -177,7 +177,7 @@ final class NodeOutageIT {
     assertThat(interrupted.exitCode()).isEqualTo(3);
     assertThat(interrupted.err())
         .contains("lost its leader", "run the same command again")
-        .doesNotContain("firewalls", "standbyok");
+        .doesNotContain("network.md", "standbyok");
     assertThat(repeated.exitCode()).as(repeated.err()).isZero();
     assertThat(recovered).containsExactly("a", "b", "c");
   }

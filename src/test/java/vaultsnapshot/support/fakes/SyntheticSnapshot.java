@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -26,15 +27,29 @@ public final class SyntheticSnapshot {
     return ofEntries(sizeBytes, MAX_VALUE_BYTES, index);
   }
 
+  /**
+   * Like {@link #ofAtLeast}, with a seal's settings first, so that a search for them ends early.
+   */
+  public static byte[] withSeal(long sizeBytes, long index) {
+    byte[] settings = "{\"type\":\"shamir\"}".getBytes(StandardCharsets.UTF_8);
+    List<byte[]> entries = new ArrayList<>(filling(sizeBytes, MAX_VALUE_BYTES));
+    entries.addFirst(entry("core/seal-config".getBytes(StandardCharsets.UTF_8), settings));
+    return archiveOf(entries, index);
+  }
+
   /** Returns a snapshot of about 10 kB. */
   public static byte[] small(long index) {
     return ofEntries(1, 10_000, index);
   }
 
   private static byte[] ofEntries(long sizeBytes, int valueBytes, long index) {
+    return archiveOf(filling(sizeBytes, valueBytes), index);
+  }
+
+  private static byte[] archiveOf(List<byte[]> entries, long index) {
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     try {
-      write(snapshot, sizeBytes, valueBytes, index);
+      write(snapshot, entries, index);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -44,11 +59,15 @@ public final class SyntheticSnapshot {
   /** Writes a snapshot of at least {@code sizeBytes} bytes, with values of {@code valueBytes}. */
   public static void write(OutputStream out, long sizeBytes, int valueBytes, long index)
       throws IOException {
+    write(out, filling(sizeBytes, valueBytes), index);
+  }
+
+  private static List<byte[]> filling(long sizeBytes, int valueBytes) {
     byte[] value = new byte[valueBytes];
     new Random(42).nextBytes(value);
     byte[] entry = entry("logical/0f1e2d3c/value".getBytes(StandardCharsets.UTF_8), value);
     long entries = Math.ceilDiv(sizeBytes, (long) entry.length);
-    write(out, Collections.nCopies(Math.toIntExact(entries), entry), index);
+    return Collections.nCopies(Math.toIntExact(entries), entry);
   }
 
   /** Writes a snapshot of these results of {@link #entry}. */
