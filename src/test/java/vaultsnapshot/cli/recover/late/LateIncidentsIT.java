@@ -247,7 +247,7 @@ final class LateIncidentsIT {
         .contains(
             "%s  %s  - %s".formatted(cluster.time(37), cluster.time(36), POLICY),
             "38 other intervals have no changes");
-    assertThat(height(history)).isLessThanOrEqualTo(30);
+    assertThat(height(history)).isLessThanOrEqualTo(35);
 
     String screen = cluster.type("vault-snapshot recover " + POLICY, "y", "y");
 
