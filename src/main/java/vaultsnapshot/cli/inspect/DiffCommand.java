@@ -24,8 +24,8 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.FutureTime;
-import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -261,7 +261,7 @@ public final class DiffCommand implements Callable<Integer> {
     List<Entry> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
     Optional<String> others = Optional.empty();
-    Optional<OpenedSnapshot> newer = Optional.empty();
+    Optional<DecryptedFile> newer = Optional.empty();
     try (SnapshotHistory history = SnapshotHistory.open(context)) {
       List<Entry> snapshots = newestFirst(history, start, leftOut);
       if (!json) {
@@ -272,7 +272,7 @@ public final class DiffCommand implements Callable<Integer> {
         for (int i = 0; i < snapshots.size(); i++) {
           Entry entry = snapshots.get(i);
           context.noteStep("Reading snapshot %d of %d.".formatted(i + 1, snapshots.size()));
-          Optional<OpenedSnapshot> later = newer;
+          Optional<DecryptedFile> later = newer;
           try {
             newer = Optional.of(open(downloads.fetch(entry), later, unsealer));
           } catch (DamagedArchiveException damaged) {
@@ -282,7 +282,7 @@ public final class DiffCommand implements Callable<Integer> {
             continue;
           }
           if (later.isPresent()) {
-            try (OpenedSnapshot end = later.get()) {
+            try (DecryptedFile end = later.get()) {
               intervals.addFirst(between(newer.get(), end));
             }
           }
@@ -344,23 +344,23 @@ public final class DiffCommand implements Callable<Integer> {
     return chosen;
   }
 
-  private OpenedSnapshot open(
-      TemporarySnapshot file, Optional<OpenedSnapshot> newer, SnapshotUnsealer unsealer)
+  private DecryptedFile open(
+      TemporarySnapshot file, Optional<DecryptedFile> newer, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     if (newer.isEmpty()) {
-      return OpenedSnapshot.of(
+      return DecryptedFile.of(
           file,
           sealed -> DamageWarning.checkSnapshot(context, file.location(), unsealer.unseal(sealed)));
     }
     OpenSnapshot previous = newer.get().snapshot();
-    return OpenedSnapshot.of(
+    return DecryptedFile.of(
         file,
         sealed ->
             DamageWarning.checkNext(
                 context, file.location(), unsealer.unsealOlder(sealed, previous), previous));
   }
 
-  private Interval between(OpenedSnapshot start, OpenedSnapshot end)
+  private Interval between(DecryptedFile start, DecryptedFile end)
       throws IOException, InterruptedException {
     SnapshotDiff diff = diff(start.snapshot(), end.snapshot());
     return new Interval(

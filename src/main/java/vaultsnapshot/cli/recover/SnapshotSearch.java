@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.OlderSnapshots;
-import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
  */
 final class SnapshotSearch {
   private final SnapshotRecovery recovery;
-  private final OpenedSnapshot.Unsealer opener;
+  private final DecryptedFile.Unsealer opener;
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
@@ -49,7 +49,7 @@ final class SnapshotSearch {
     boolean isMetBy(SnapshotPlan plan) throws IOException, InterruptedException;
   }
 
-  SnapshotSearch(SnapshotRecovery recovery, OpenedSnapshot.Unsealer opener, OlderSnapshots older) {
+  SnapshotSearch(SnapshotRecovery recovery, DecryptedFile.Unsealer opener, OlderSnapshots older) {
     this.recovery = recovery;
     this.opener = opener;
     this.older = older;
@@ -115,7 +115,7 @@ final class SnapshotSearch {
         .toList();
   }
 
-  private SnapshotPlan plan(Query query, OpenedSnapshot opened)
+  private SnapshotPlan plan(Query query, DecryptedFile opened)
       throws IOException, InterruptedException {
     return recovery.plan(
         query.request(), query.withheld(), opened, Origin.searched(query.knownExclusions()));
@@ -155,7 +155,7 @@ final class SnapshotSearch {
         if (!context.terminal()) {
           context.note("Reading " + entry.location());
         }
-        Optional<OpenedSnapshot> opened = open(downloads, entry);
+        Optional<DecryptedFile> opened = open(downloads, entry);
         if (opened.isPresent() && !examine(opened.get(), query, goal, downloads)) {
           lastRejected = Optional.of(entry);
         }
@@ -169,10 +169,10 @@ final class SnapshotSearch {
   }
 
   /** Downloads and decrypts a snapshot. If that fails, prints a note and returns nothing. */
-  private Optional<OpenedSnapshot> open(SnapshotDownloads downloads, Entry entry)
+  private Optional<DecryptedFile> open(SnapshotDownloads downloads, Entry entry)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(OpenedSnapshot.of(downloads.fetch(entry), opener));
+      return Optional.of(DecryptedFile.of(downloads.fetch(entry), opener));
     } catch (ExplainedException failure) {
       recovery
           .context()
@@ -186,8 +186,7 @@ final class SnapshotSearch {
    * Makes a plan from a snapshot, and returns whether the plan meets the search's goal. If so, the
    * plan is stored in {@code found}. Otherwise, the snapshot is closed.
    */
-  private boolean examine(
-      OpenedSnapshot opened, Query query, Goal goal, SnapshotDownloads downloads)
+  private boolean examine(DecryptedFile opened, Query query, Goal goal, SnapshotDownloads downloads)
       throws IOException, InterruptedException {
     try {
       compared++;

@@ -27,8 +27,8 @@ import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
+import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.OlderSnapshots;
-import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotHistory;
@@ -145,7 +145,7 @@ final class SnapshotWalk implements AutoCloseable {
         plan =
             Optional.of(
                 recovery.plan(
-                    request, PathsLeftOut.NOTHING, new OpenedSnapshot(file, snapshot), origin));
+                    request, PathsLeftOut.NOTHING, new DecryptedFile(file, snapshot), origin));
         return walk(option.chosen().isPresent() ? declined() : planned());
       }
     }
@@ -393,8 +393,8 @@ final class SnapshotWalk implements AutoCloseable {
         return LaterEdits.between(plan(), seen);
       }
       // The newer snapshot's keyring opens this one without another prompt.
-      try (OpenedSnapshot opened =
-          OpenedSnapshot.of(
+      try (DecryptedFile opened =
+          DecryptedFile.of(
               TemporarySnapshot.copy(context, history().select(next.get())),
               sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
         return LaterEdits.between(

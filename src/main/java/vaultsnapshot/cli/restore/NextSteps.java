@@ -63,16 +63,17 @@ final class NextSteps {
    * Returns advice on choosing another snapshot, in case the user restored the wrong one.
    *
    * @param begin the time at which this restore began
+   * @param historyOption the option that selected other tools' backups, or an empty string
    */
-  static String otherSnapshot(ClusterComparison comparison, Instant begin) {
+  static String otherSnapshot(ClusterComparison comparison, Instant begin, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
     String limit =
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
             : "this restore began (" + begin.truncatedTo(ChronoUnit.SECONDS) + ")";
-    return "If this was the wrong snapshot, run 'vault-snapshot list' and restore another one taken before %s. Avoid 'newest': backups after that time may contain the data that you just restored."
-        .formatted(limit);
+    return "If this was the wrong snapshot, run 'vault-snapshot list%s' and restore another one taken before %s. Avoid 'newest': backups after that time may contain the data that you just restored."
+        .formatted(historyOption, limit);
   }
 
   /**

@@ -157,7 +157,8 @@ final class RestoreExecution {
         !(prepared.snapshot() instanceof SnapshotFile)
             || context.environment().text("SNAPSHOT_BUCKET").isPresent();
     if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
-      context.print(NextSteps.otherSnapshot(plan.comparison(), begin));
+      context.print(
+          NextSteps.otherSnapshot(plan.comparison(), begin, context.history().typedOption()));
     }
     repeatRollback();
   }

@@ -27,6 +27,7 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
 
@@ -37,7 +38,10 @@ final class BackedUpCluster implements AutoCloseable {
       Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\[q]uit:|one\\s+path\\):) \\z");
   private static final Pattern KEY = Pattern.compile("key (\\d) of \\d \\(hidden\\): \\z");
 
-  final OperatedCluster vault = new OperatedCluster(1);
+  /** Autopilot runs as in production. Otherwise a pause on Vault shows an extra warning. */
+  final OperatedCluster vault =
+      new OperatedCluster(LocalCluster.startWithAutopilot(Product.chosen(), 1));
+
   private final Map<String, String> variables = new HashMap<>(Buckets.newBucket("production"));
   private final Instant now = Instant.now().truncatedTo(ChronoUnit.MINUTES);
   private final CommandRunner script;

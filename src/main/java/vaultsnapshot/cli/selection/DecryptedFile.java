@@ -6,7 +6,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /** A decrypted snapshot and its temporary file. Closing this object closes both. */
-public record OpenedSnapshot(TemporarySnapshot file, OpenSnapshot snapshot)
+public record DecryptedFile(TemporarySnapshot file, OpenSnapshot snapshot)
     implements AutoCloseable {
   /** Decrypts a snapshot. */
   @FunctionalInterface
@@ -18,10 +18,10 @@ public record OpenedSnapshot(TemporarySnapshot file, OpenSnapshot snapshot)
    * Decrypts the snapshot in a temporary file, and takes ownership of the file. Closes the file if
    * decryption fails.
    */
-  public static OpenedSnapshot of(TemporarySnapshot file, Unsealer unsealer)
+  public static DecryptedFile of(TemporarySnapshot file, Unsealer unsealer)
       throws IOException, InterruptedException {
     try {
-      return new OpenedSnapshot(file, unsealer.unseal(file.read()));
+      return new DecryptedFile(file, unsealer.unseal(file.read()));
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;
