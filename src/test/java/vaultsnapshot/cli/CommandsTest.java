@@ -123,6 +123,7 @@ final class CommandsTest {
         "kv get a -field=b|Unknown option '-field'. Did you mean --field?",
         "list -x|Unknown option '-x'.",
         "list -psesame|Argument 2 is an unknown option",
+        "list s3://sesame/|Argument 2 is unexpected. To read the snapshots under an S3 prefix, put --history",
         "list --limit 3 sesame|Argument 4 is unexpected: too many arguments for 'list'",
         "list --region EU/1|--region must be a Region name",
         "completion fish|SHELL must be one of: bash, zsh.",

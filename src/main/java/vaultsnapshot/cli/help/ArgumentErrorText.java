@@ -62,6 +62,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     if (argument.startsWith("-")) {
       return describeOption(argument);
     }
+    if (argument.startsWith("s3://") && optionNames().contains("--history")) {
+      return "%s is unexpected. To read the snapshots under an S3 prefix, put --history before it."
+          .formatted(position(argument));
+    }
     if (commandNames().isEmpty()) {
       return ("%s is unexpected: too many arguments for '%s'. It isn't shown, because it may"
               + " be a secret. %s")

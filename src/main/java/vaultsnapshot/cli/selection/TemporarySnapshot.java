@@ -17,6 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.archive.UnpackedArchive;
@@ -180,6 +181,13 @@ public final class TemporarySnapshot implements AutoCloseable {
       SealedSnapshot.Source source =
           new SealedSnapshot.Source(selected.location(), selected.storedAt());
       return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));
+    } catch (DamagedArchiveException damaged) {
+      file.close();
+      throw selected instanceof SnapshotInFolder
+          ? damaged.ifTruncated(
+              "A job may still be writing it. To choose another snapshot, run 'vault-snapshot list%s'"
+                  .formatted(context.history().typedOption()))
+          : damaged;
     } catch (IOException | InterruptedException failure) {
       file.close();
       throw failure;

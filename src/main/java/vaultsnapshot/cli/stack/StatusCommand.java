@@ -130,7 +130,7 @@ public final class StatusCommand implements Callable<Integer> {
     StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
     if (search.stacks().isEmpty() && search.missing().isEmpty()) {
       context.note(
-          "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'."
+          "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'. To check another tool's backups, run 'vault-snapshot verify --max-age 26h --history LOCATION'."
               .formatted(String.join(", ", search.regions())));
     }
     return search;

@@ -97,6 +97,11 @@ public final class DamagedArchiveException extends ExplainedException {
     return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
+  /** Adds advice to the message if the archive is truncated. */
+  public DamagedArchiveException ifTruncated(String advice) {
+    return brokeOff ? new DamagedArchiveException(problem, ". " + advice, true) : this;
+  }
+
   /**
    * Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored
    * backups aren't affected.

@@ -1,5 +1,6 @@
 package vaultsnapshot.core.errors;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,8 +17,17 @@ public final class InvalidInputException extends ExplainedException {
    * @param problems one sentence for each problem, such as "VAULT_ADDR isn't set"
    */
   public InvalidInputException(String source, List<String> problems) {
-    super(source + ": " + Problems.firstOf(problems, ". "));
+    super(source + ": " + Problems.firstOf(withoutInnerPeriods(problems), ". "));
     this.problems = List.copyOf(problems);
+  }
+
+  /** Some sentences bring their own period, which the separator would double. */
+  private static List<String> withoutInnerPeriods(List<String> problems) {
+    List<String> sentences = new ArrayList<>(problems);
+    for (int i = 0; i < sentences.size() - 1; i++) {
+      sentences.set(i, sentences.get(i).replaceFirst("\\.$", ""));
+    }
+    return sentences;
   }
 
   public InvalidInputException(String source, String problem) {

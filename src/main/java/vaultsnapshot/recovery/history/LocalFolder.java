@@ -34,7 +34,7 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
       throw new InvalidInputException(
           "--history",
           (Files.exists(directory)
-                  ? "%s isn't a directory. If your value ends with *, put it in quotes"
+                  ? "%s isn't a directory. Pass a single snapshot without --history. If your value ends with *, put it in quotes"
                   : "the directory %s doesn't exist. For a bucket, start the value with s3://")
               .formatted(Printable.line(directory.toString())));
     }

@@ -251,6 +251,8 @@ final class FolderHistoryIT {
     store("b.snap", Arrays.copyOf(snapshot(1, 20), 5_000), ago(1));
 
     assertThat(run(1, "verify").out()).contains("BAD   " + history() + "b.snap", "ended early");
+    assertThat(run(1, "usage").err())
+        .contains("ended early", "may still be writing it", "vault-snapshot list --history ");
   }
 
   @Test
