@@ -40,7 +40,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
                   forgeryWarning(" "),
                   mayBeSameCluster(comparison)
                       ? SAME_OR_CLONE
-                      : "If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
+                      : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
     }
   }
 

@@ -72,6 +72,13 @@ public final class InstalledTools {
     return pathOf("nginx", "bin/nginx");
   }
 
+  /** Returns jq, and skips the test without it. */
+  public static Path jq() {
+    assumeTrue(
+        Files.isExecutable(pathOf("jq", "bin/jq")), "Needs jq. Install it with: tools/install jq");
+    return pathOf("jq", "bin/jq");
+  }
+
   /** Returns the directory with the unpacked packages of slapd, and skips the test without it. */
   static Path slapd() {
     assumeTrue(

@@ -45,7 +45,7 @@ public final class NoticeTexts {
               .formatted(
                   Printable.line(note.note().text(0)), Printable.line(note.note().lastText()));
       case OTHER_CLUSTER ->
-          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt or copied the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
+          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if the target is a rebuild or a copy of that cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";

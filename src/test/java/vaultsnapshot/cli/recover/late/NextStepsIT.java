@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.late;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 import static vaultsnapshot.cli.recover.late.BackedUpCluster.commands;
 import static vaultsnapshot.cli.recover.late.BackedUpCluster.unwrapped;
@@ -23,6 +22,7 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
@@ -262,7 +262,7 @@ final class NextStepsIT {
 
   @Test
   void recipeForOneFieldKeepsLineBreaksAndTypes() throws Exception {
-    assumeTrue(cluster.type("command -v jq").contains("exit 0"), "jq isn't installed");
+    Files.createSymbolicLink(vault.file("bin/jq"), InstalledTools.jq());
     cluster.put("app/db", "later");
     String recipe =
         Page.read("docs/recover/recover.md")
