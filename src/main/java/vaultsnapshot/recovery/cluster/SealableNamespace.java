@@ -40,7 +40,7 @@ public record SealableNamespace(String path, List<String> children) {
         found.add(namespace);
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** Returns the path of the parent namespace, without a trailing slash. */
