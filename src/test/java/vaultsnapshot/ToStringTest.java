@@ -221,6 +221,9 @@ final class ToStringTest {
     if (type.equals(ClassicHttpResponse.class)) {
       return new BasicClassicHttpResponse(200, CANARY);
     }
+    if (type.equals(RunDependencies.class)) {
+      return null;
+    }
     if (type.isRecord()) {
       return create(type);
     }

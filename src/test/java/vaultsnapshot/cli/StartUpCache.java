@@ -15,7 +15,6 @@ import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
@@ -54,7 +53,7 @@ public enum StartUpCache {
       }
       return;
     }
-    try (OperatedCluster vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1))) {
+    try (OperatedCluster vault = new OperatedCluster(LocalCluster.start(1))) {
       Map<String, String> variables = new HashMap<>(Buckets.newBucket("prod"));
       variables.putAll(vault.variables());
       Map.of("secret", "kv2", "auth/approle", "approle").forEach(vault::enable);

@@ -49,7 +49,7 @@ public record Run(
   }
 
   StorageSettings storage() {
-    return dependencies.settings().storage();
+    return dependencies.catalog().bucket().settings();
   }
 
   /** Returns the catalog with this run's deadline. */
