@@ -141,7 +141,9 @@ public final class RunBackup {
     if (report.takesBackup()
         && !takeFirst()
         && mayAsk
-        && !context.confirms("Apply without a backup?")) {
+        && !context.confirms(
+            "The plan changes %s. Apply without a backup?"
+                .formatted(Printable.line(report.cluster().address())))) {
       return false;
     }
     savePlanned();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,15 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -99,6 +109,16 @@ public final class OperatedCluster implements AutoCloseable {
       write((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "{'type':'%s'}", type);
     }
     return read((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "accessor");
+  }
+
+  /** Leaves the pause that a killed command leaves. */
+  public void leavePause() throws IOException, InterruptedException {
+    Environment environment = new Environment(variables(), new Problems());
+    try (VaultClient client =
+        new VaultClient(VaultVariables.settings(environment), Instant.now().plusSeconds(60))) {
+      DataApi api = client.data(new Secret(cluster.keys().rootToken()), "");
+      ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
+    }
   }
 
   public void move(String from, String to) {

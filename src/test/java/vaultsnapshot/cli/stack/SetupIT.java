@@ -486,6 +486,20 @@ final class SetupIT {
   }
 
   @Test
+  void deniedReadNamesItsPath() {
+    variables.put(
+        "VAULT_TOKEN",
+        admin
+            .post("auth/token/create", Json.of("policies", List.of("default")))
+            .auth()
+            .get("client_token")
+            .getAsString());
+    cli = new TestCommandLine(variables);
+    assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains(POLICY, ROLE).doesNotContainIgnoringCase("recover");
+  }
+
+  @Test
   void loginThatAwsRefusesIsDestroyed() throws IOException {
     // LocalStack checks no permissions.
     try (MockWebServer aws = new MockWebServer()) {

@@ -35,7 +35,7 @@ import vaultsnapshot.support.servers.Terminal;
 final class BackedUpCluster implements AutoCloseable {
   private static final int COLUMNS = 100;
   private static final Pattern QUESTION =
-      Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\[q]uit:|one\\s+path\\):) \\z");
+      Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\(y/n\\):|\\[q]uit:|one\\s+path\\):) \\z");
   private static final Pattern KEY = Pattern.compile("key (\\d) of \\d \\(hidden\\): \\z");
 
   /** Autopilot runs as in production. Otherwise a pause on Vault shows an extra warning. */

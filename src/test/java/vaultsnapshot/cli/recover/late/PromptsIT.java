@@ -1,17 +1,21 @@
 package vaultsnapshot.cli.recover.late;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.BaoSetup;
 
 /**
@@ -22,11 +26,13 @@ final class PromptsIT {
   private static final int HOURS = 40 * 24;
   private static final String ADDRESS = "https://127.0.0.1:";
   private static final String ROLE = "auth/approle/role/web";
+  private static final String GROUP = "identity/group/name/ops";
 
   @AutoClose private static BackedUpCluster cluster;
 
   private int columns;
   private String term = "";
+  private String variables = "";
 
   /** The backups stopped 40 days ago. */
   @BeforeAll
@@ -36,9 +42,10 @@ final class PromptsIT {
     vault.enable("kv", "kv1");
     vault.enable("auth/approle", "approle");
     vault.write(ROLE, "{'token_policies':'web'}");
+    vault.write(GROUP, "{}");
     writeAll("right");
     cluster.backUpUntil(HOURS);
-    vault.delete(ROLE);
+    vault.delete(ROLE, GROUP);
     writeAll("wrong");
   }
 
@@ -76,11 +83,60 @@ final class PromptsIT {
     List<String> undo = screensOf("undo newest --exact", "q");
     assertThat(undo).hasSize(3).allSatisfy(screen -> assertThat(screen).contains(ADDRESS));
     assertThat(undo.getLast())
-        .contains(packed(date, "Downtime: about", "Access changes (2)", ROLE, "(6): kv/0"));
+        .contains(packed(date, "Downtime: about", "Access changes (3)", ROLE, "(6): kv/0"));
 
     List<String> restore = screensOf("restore newest", "wrong");
     assertThat(restore).hasSize(3);
     assertThat(restore.getLast()).contains(packed(ADDRESS, "40 days ago", "Lost"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80, xterm", "60, xterm", "80, dumb"})
+  void sideQuestionsShowWhatTheyAreAbout(int columns, String term) throws Exception {
+    this.columns = columns;
+    this.term = term;
+
+    assertThat(screensOf("undo", "q").getLast())
+        .contains(packed(cluster.time(HOURS).toString(), "Plan an undo"));
+
+    String pauseOffer = screensOf("recover " + GROUP, "n", "q").get(2);
+    assertThat(pauseOffer).contains(packed("Plan with a pause?"));
+    namesSnapshot(pauseOffer);
+
+    // Nobody can create the backup's directory in a file.
+    variables = "XDG_STATE_HOME=$VAULT_CACERT";
+    assertThat(screensOf("recover kv/ sys/policies/acl/web --overwrite", "y", "n").getLast())
+        .contains(packed(ADDRESS, "Apply without a backup?"));
+    variables = "";
+
+    Files.copy(SampleSamConfig.FILE, cluster.vault.file("samconfig.toml"), REPLACE_EXISTING);
+    assertThat(screensOf("setup --cluster-name production --email ops@example.com", "n").getLast())
+        .contains(packed(ADDRESS, "Apply these changes?"));
+    Files.delete(cluster.vault.file("samconfig.toml"));
+
+    cluster.vault.leavePause();
+    assertThat(screensOf("end-pause", "y").getLast()).contains(packed(ADDRESS, "End the pause?"));
+  }
+
+  /** KV v2 dates its versions, so this needs a backup that isn't backdated. */
+  @Test
+  void offerOfAHeldVersionShowsTheCluster() throws Exception {
+    try (BackedUpCluster recent = new BackedUpCluster(0)) {
+      recent.vault.enable("secret", "kv2");
+      recent.put("app", "right");
+      // The offer only trusts a version that is a second older than the snapshot.
+      Thread.sleep(1_100);
+      assertThat(recent.script("snapshot").exitCode()).isZero();
+      Thread.sleep(1_100);
+      recent.put("app", "wrong");
+
+      for (String terminal : List.of("80 xterm", "60 xterm", "80 dumb")) {
+        columns = Integer.parseInt(terminal.split(" ")[0]);
+        term = terminal.split(" ")[1];
+        assertThat(screensOf(recent, "recover secret/app", "n", "q").getFirst())
+            .contains(packed(ADDRESS, "No downtime", "roll back to this version"));
+      }
+    }
   }
 
   private void namesSnapshot(String screen) {
@@ -91,9 +147,15 @@ final class PromptsIT {
    * Returns what is visible at each prompt, without whitespace, so that wrapping doesn't matter.
    */
   private List<String> screensOf(String command, String... answers) throws Exception {
+    return screensOf(cluster, command, answers);
+  }
+
+  private List<String> screensOf(BackedUpCluster target, String command, String... answers)
+      throws Exception {
     List<String> screens = new ArrayList<>();
-    cluster.type(
-        "stty cols %d rows %d; TERM=%s vault-snapshot %s".formatted(columns, ROWS, term, command),
+    target.type(
+        "stty cols %d rows %d; TERM=%s %s vault-snapshot %s"
+            .formatted(columns, ROWS, term, variables, command),
         output -> screens.add(packed(lastRows(output))[0]),
         answers);
     return screens;

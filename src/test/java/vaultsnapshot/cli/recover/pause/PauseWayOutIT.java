@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.json;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
-import java.io.IOException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +22,6 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
-import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -66,16 +56,6 @@ final class PauseWayOutIT {
     vault.delete(USER);
   }
 
-  /** Leaves the pause that a killed command leaves. */
-  private static void pause() throws IOException, InterruptedException {
-    Environment variables = new Environment(vault.variables(), new Problems());
-    try (VaultClient client =
-        new VaultClient(VaultVariables.settings(variables), Instant.now().plusSeconds(60))) {
-      DataApi api = client.data(new Secret(vault.cluster().keys().rootToken()), "");
-      ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
-    }
-  }
-
   private static void clearExemptPaths() {
     vault.write(CONFIG, "{'enable_rate_limit_audit_logging':true}");
   }
@@ -92,7 +72,7 @@ final class PauseWayOutIT {
 
   @Test
   void otherCommandsDontWaitForAPauseAsForARateLimit() throws Exception {
-    pause();
+    vault.leavePause();
     TestCommandLine cli = new TestCommandLine(vault.variables());
 
     cli.run(List.of(), "raft", "peers");
@@ -106,7 +86,7 @@ final class PauseWayOutIT {
     vault.write(LIMITS + "/all", "{'rate':5000}");
     vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");
     String before = vault.snapshot();
-    pause();
+    vault.leavePause();
     clearExemptPaths();
     LocalNode node = vault.cluster().leader();
     node.kill();
@@ -132,7 +112,7 @@ final class PauseWayOutIT {
   void endPauseShowsTheLimitsAndKeepsAColleaguesQuota() throws Exception {
     vault.write(LIMITS + "/logins", "{'rate':500,'path':'auth/userpass/'}");
     vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");
-    pause();
+    vault.leavePause();
     vault.write(LIMITS + "/new", "{'rate':600,'path':'identity/'}");
 
     assertThat(output(endPause(), 0))
@@ -159,7 +139,7 @@ final class PauseWayOutIT {
     vault.write(USER, "{'password':'secret','token_policies':'quotas'}");
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.put("VAULT_TOKEN", token);
-    pause();
+    vault.leavePause();
     TestCommandLine refused = new TestCommandLine(variables);
 
     int refusal = refused.run(List.of(), "end-pause", "--yes");
@@ -184,7 +164,7 @@ final class PauseWayOutIT {
   void pauseWithoutAWayOutEndsWithThePrintedRequest() throws Exception {
     Machine.assumeLinux("several loopback addresses");
     BaoApi admin = vault.admin();
-    pause();
+    vault.leavePause();
     admin.list(LIMITS).stream()
         .filter(name -> name.startsWith("vault-snapshot-pause-"))
         .forEach(name -> admin.delete(LIMITS + "/" + name));
@@ -231,7 +211,7 @@ final class PauseWayOutIT {
     vault.write("sys/namespaces/team", "{}");
     vault.write(LIMITS + "/all", "{'rate':5000,'inheritable':false}");
 
-    pause();
+    vault.leavePause();
 
     assertThat(isPaused(vault.admin(), "team/sys/mounts")).isTrue();
     output(endPause(), 0);
