@@ -102,7 +102,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     List<String> end = parts.subList(named - 1, parts.size());
     String joined = String.join(", ", end);
     lines.addAll(indent + joined.length() <= layout.window().columns() ? List.of(joined) : end);
-    return lines;
+    return List.copyOf(lines);
   }
 
   private List<String> parts(int named) {
