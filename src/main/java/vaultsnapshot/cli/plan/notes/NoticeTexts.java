@@ -224,7 +224,7 @@ public final class NoticeTexts {
             || !note.note().values().isEmpty()
         ? loss
         : loss
-            + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that, so cancel this plan, and "
+            + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that. If it has newer data that you want to keep, apply this plan. Otherwise, cancel it, and "
             + note.recoverOthers(Flag.WHOLE);
   }
 

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -39,16 +40,25 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     // Added items are only named if they can block clients, or there are no other changes, because
     // users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
-    return new IntervalSummary(
+    List<Change> ordered =
         changes.stream()
             .filter(change -> hasOnlyAdded || canBreakClients(change))
             .sorted(
                 Comparator.comparingInt((Change change) -> ORDER.indexOf(change.kind()))
                     .thenComparing(change -> !canBreakClients(change)))
-            .limit(MAX_LINES)
-            .toList(),
+            .toList();
+    return new IntervalSummary(
+        hasOnlyAdded ? ordered.stream().limit(MAX_LINES).toList() : shorten(ordered),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         gaps);
+  }
+
+  /** Keeps room for a few added restrictions, which come last but may be the outage's cause. */
+  private static List<Change> shorten(List<Change> ordered) {
+    List<Change> added = ordered.stream().filter(change -> change.kind() == Kind.ADDED).toList();
+    int room = MAX_LINES - Math.min(added.size(), MAX_NAMED);
+    Stream<Change> others = ordered.stream().filter(change -> change.kind() != Kind.ADDED);
+    return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
   }
 
   private static boolean canBreakClients(Change change) {

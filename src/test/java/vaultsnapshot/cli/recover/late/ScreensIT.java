@@ -158,14 +158,15 @@ final class ScreensIT {
       busy.backUpUntil(1);
       IntStream.range(10, 37).forEach(i -> busy.vault.write("kv/" + i, "{'value':'wrong'}"));
       busy.vault.delete("kv/22", "kv/23");
+      busy.vault.write("sys/quotas/rate-limit/new", "{'path':'kv/','rate':1000}");
       busy.backUpUntil(0);
 
       assertThat(busy.type("stty cols 80; vault-snapshot diff --since 6h").lines())
-          .filteredOn(line -> line.contains(" kv/") || line.contains("added"))
+          .filteredOn(line -> line.matches(".*( kv/|quotas/|added).*"))
           .map(line -> line.strip().replaceFirst(".*Z +", ""))
           .hasSize(11)
           .startsWith("- kv/22", "- kv/23", "~ kv/10")
-          .endsWith("~ kv/17", "and 4 more changed, 13 added");
+          .endsWith("~ kv/16", "+ sys/quotas/rate-limit/new", "and 5 more changed, 13 more added");
     }
   }
 
