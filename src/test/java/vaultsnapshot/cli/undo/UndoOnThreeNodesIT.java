@@ -110,12 +110,12 @@ final class UndoOnThreeNodesIT {
     appRole("again", "new");
     vault.identity("group", "dev", "{'policies':'dev'}");
     vault.enable("pay", "kv1");
+    vault.write("pay/card", "{'value':'accident'}");
     vault.write("transit/keys/k", "{}");
     vault.write("auth/userpass/users/bob", "{'token_policies':'admin'}");
   }
 
   private static void workLater() {
-    vault.write("pay/card", "{'value':'later'}");
     laterCiphertext = encrypt("transit", "k");
     vault.write("auth/userpass/users/bob/password", "{'password':'later'}");
     vault.write("auth/approle/role/web/custom-secret-id", "{'secret_id':'later'}");
@@ -195,7 +195,7 @@ final class UndoOnThreeNodesIT {
   @Test
   void engineComesBackBesideItsReplacement() {
     assertThat(vault.read("pay/card", "value")).isEqualTo("old");
-    assertThat(vault.read("pay-replaced/card", "value")).isEqualTo("later");
+    assertThat(vault.read("pay-replaced/card", "value")).isEqualTo("accident");
   }
 
   @Test
