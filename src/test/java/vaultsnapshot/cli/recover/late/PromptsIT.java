@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -130,9 +131,10 @@ final class PromptsIT {
       Thread.sleep(1_100);
       recent.put("app", "wrong");
 
-      for (String terminal : List.of("80 xterm", "60 xterm", "80 dumb")) {
-        columns = Integer.parseInt(terminal.split(" ")[0]);
-        term = terminal.split(" ")[1];
+      for (var terminal :
+          List.of(Map.entry(80, "xterm"), Map.entry(60, "xterm"), Map.entry(80, "dumb"))) {
+        columns = terminal.getKey();
+        term = terminal.getValue();
         assertThat(screensOf(recent, "recover secret/app", "n", "q").getFirst())
             .contains(packed(ADDRESS, "No downtime", "roll back to this version"));
       }
