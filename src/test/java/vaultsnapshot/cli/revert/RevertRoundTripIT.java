@@ -207,8 +207,8 @@ final class RevertRoundTripIT {
     boolean wasWarnedOf(String warning) {
       String ownPath = "[^)\\n]*" + name;
       return warning.equals("created items")
-          ? printed("even if you revert this run: .*created items") && printed("\\+ " + ownPath)
-          : printed("even if you revert this run: .*" + warning + " \\(" + ownPath);
+          ? printed("even if you revert: .*created items") && printed("\\+ " + ownPath)
+          : printed("even if you revert: .*" + warning + " \\(" + ownPath);
     }
 
     private boolean printed(String pattern) {

@@ -81,7 +81,7 @@ enum RevertLimit {
     }
     return found.entrySet().stream()
         .map(limits ->
-            "What %s even if you revert this run: %s."
+            "What %s even if you revert: %s."
                 .formatted(
                     limits.getKey() == Outcome.LOST ? "won't return" : "stays",
                     String.join("; ", limits.getValue())))
