@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.cli.selection.FolderHistory;
+import vaultsnapshot.cli.selection.ExternalHistory;
 import vaultsnapshot.cli.selection.RaftIndexOrder;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -23,7 +23,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.history.HistoryFile;
 
 /** The output of {@code list --history}. */
-record HistoryListing(CommandContext context, FolderHistory history) {
+record HistoryListing(CommandContext context, ExternalHistory history) {
   /** Prints one page, which starts at the snapshot that {@code from} selects. */
   void print(Optional<Instant> since, Optional<String> from, int limit, boolean json)
       throws IOException, InterruptedException {

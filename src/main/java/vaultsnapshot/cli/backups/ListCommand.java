@@ -11,7 +11,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
-import vaultsnapshot.cli.selection.FolderHistory;
+import vaultsnapshot.cli.selection.ExternalHistory;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
@@ -79,7 +79,7 @@ public final class ListCommand implements Callable<Integer> {
     if (limit < 1) {
       throw new InvalidInputException("--limit must be 1 or more, but is " + limit);
     }
-    Optional<FolderHistory> folder = FolderHistory.of(context);
+    Optional<ExternalHistory> folder = ExternalHistory.of(context);
     if (folder.isPresent()) {
       new HistoryListing(context, folder.get()).print(since, from, limit, json);
       return ExitCode.SUCCESS;

@@ -24,7 +24,6 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
-import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
@@ -33,6 +32,7 @@ import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
@@ -261,7 +261,7 @@ public final class DiffCommand implements Callable<Integer> {
     List<Entry> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
     Optional<String> others = Optional.empty();
-    Optional<DecryptedFile> newer = Optional.empty();
+    Optional<SnapshotWithFile> newer = Optional.empty();
     try (SnapshotHistory history = SnapshotHistory.open(context)) {
       List<Entry> snapshots = newestFirst(history, start, leftOut);
       if (!json) {
@@ -272,7 +272,7 @@ public final class DiffCommand implements Callable<Integer> {
         for (int i = 0; i < snapshots.size(); i++) {
           Entry entry = snapshots.get(i);
           context.noteStep("Reading snapshot %d of %d.".formatted(i + 1, snapshots.size()));
-          Optional<DecryptedFile> later = newer;
+          Optional<SnapshotWithFile> later = newer;
           try {
             newer = Optional.of(open(downloads.fetch(entry), later, unsealer));
           } catch (DamagedArchiveException damaged) {
@@ -282,7 +282,7 @@ public final class DiffCommand implements Callable<Integer> {
             continue;
           }
           if (later.isPresent()) {
-            try (DecryptedFile end = later.get()) {
+            try (SnapshotWithFile end = later.get()) {
               intervals.addFirst(between(newer.get(), end));
             }
           }
@@ -344,23 +344,23 @@ public final class DiffCommand implements Callable<Integer> {
     return chosen;
   }
 
-  private DecryptedFile open(
-      TemporarySnapshot file, Optional<DecryptedFile> newer, SnapshotUnsealer unsealer)
+  private SnapshotWithFile open(
+      TemporarySnapshot file, Optional<SnapshotWithFile> newer, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     if (newer.isEmpty()) {
-      return DecryptedFile.of(
+      return SnapshotWithFile.of(
           file,
           sealed -> DamageWarning.checkSnapshot(context, file.location(), unsealer.unseal(sealed)));
     }
     OpenSnapshot previous = newer.get().snapshot();
-    return DecryptedFile.of(
+    return SnapshotWithFile.of(
         file,
         sealed ->
             DamageWarning.checkNext(
                 context, file.location(), unsealer.unsealOlder(sealed, previous), previous));
   }
 
-  private Interval between(DecryptedFile start, DecryptedFile end)
+  private Interval between(SnapshotWithFile start, SnapshotWithFile end)
       throws IOException, InterruptedException {
     SnapshotDiff diff = diff(start.snapshot(), end.snapshot());
     return new Interval(

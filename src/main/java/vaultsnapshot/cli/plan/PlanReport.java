@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.cli.selection.DecryptedFile;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -94,7 +94,7 @@ public record PlanReport(
      * Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, but only if the snapshot has this
      * cluster's ID.
      */
-    public Optional<String> nameIn(DecryptedFile stored) throws IOException {
+    public Optional<String> nameIn(SnapshotWithFile stored) throws IOException {
       return stored.snapshot().clusterId().equals(Optional.of(id))
           ? stored.file().clusterName()
           : Optional.empty();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.selection.DecryptedFile;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
@@ -26,7 +26,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.undo.SecretFields;
 
 /** A decrypted snapshot, and the plan for recovering from it. */
-record SnapshotPlan(DecryptedFile opened, Origin origin, RecoverRun run) implements AutoCloseable {
+record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
+    implements AutoCloseable {
 
   SnapshotPlan with(RecoverRun other) {
     return new SnapshotPlan(opened, origin, other);

@@ -16,7 +16,7 @@ import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.cli.selection.DecryptedFile;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
@@ -90,7 +90,7 @@ record SnapshotRecovery(
   }
 
   SnapshotPlan plan(
-      RecoveryRequest request, PathsLeftOut withheld, DecryptedFile opened, Origin origin)
+      RecoveryRequest request, PathsLeftOut withheld, SnapshotWithFile opened, Origin origin)
       throws IOException, InterruptedException {
     RecoverRun run =
         RecoverRun.planFor(
@@ -168,7 +168,7 @@ record SnapshotRecovery(
       LaterEdits laterEdits,
       List<Hint> hints)
       throws IOException, InterruptedException {
-    DecryptedFile opened = planned.opened();
+    SnapshotWithFile opened = planned.opened();
     return new PreparedRecover(
         new PreparedRecover.Inputs(
             access(),

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
  */
 final class SnapshotSearch {
   private final SnapshotRecovery recovery;
-  private final DecryptedFile.Unsealer opener;
+  private final SnapshotWithFile.Unsealer opener;
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
@@ -49,7 +49,8 @@ final class SnapshotSearch {
     boolean isMetBy(SnapshotPlan plan) throws IOException, InterruptedException;
   }
 
-  SnapshotSearch(SnapshotRecovery recovery, DecryptedFile.Unsealer opener, OlderSnapshots older) {
+  SnapshotSearch(
+      SnapshotRecovery recovery, SnapshotWithFile.Unsealer opener, OlderSnapshots older) {
     this.recovery = recovery;
     this.opener = opener;
     this.older = older;
@@ -115,7 +116,7 @@ final class SnapshotSearch {
         .toList();
   }
 
-  private SnapshotPlan plan(Query query, DecryptedFile opened)
+  private SnapshotPlan plan(Query query, SnapshotWithFile opened)
       throws IOException, InterruptedException {
     return recovery.plan(
         query.request(), query.withheld(), opened, Origin.searched(query.knownExclusions()));
@@ -155,7 +156,7 @@ final class SnapshotSearch {
         if (!context.terminal()) {
           context.note("Reading " + entry.location());
         }
-        Optional<DecryptedFile> opened = open(downloads, entry);
+        Optional<SnapshotWithFile> opened = open(downloads, entry);
         if (opened.isPresent() && !examine(opened.get(), query, goal, downloads)) {
           lastRejected = Optional.of(entry);
         }
@@ -169,10 +170,10 @@ final class SnapshotSearch {
   }
 
   /** Downloads and decrypts a snapshot. If that fails, prints a note and returns nothing. */
-  private Optional<DecryptedFile> open(SnapshotDownloads downloads, Entry entry)
+  private Optional<SnapshotWithFile> open(SnapshotDownloads downloads, Entry entry)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(DecryptedFile.of(downloads.fetch(entry), opener));
+      return Optional.of(SnapshotWithFile.of(downloads.fetch(entry), opener));
     } catch (ExplainedException failure) {
       recovery
           .context()
@@ -186,7 +187,8 @@ final class SnapshotSearch {
    * Makes a plan from a snapshot, and returns whether the plan meets the search's goal. If so, the
    * plan is stored in {@code found}. Otherwise, the snapshot is closed.
    */
-  private boolean examine(DecryptedFile opened, Query query, Goal goal, SnapshotDownloads downloads)
+  private boolean examine(
+      SnapshotWithFile opened, Query query, Goal goal, SnapshotDownloads downloads)
       throws IOException, InterruptedException {
     try {
       compared++;

@@ -27,13 +27,13 @@ import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
-import vaultsnapshot.cli.selection.DecryptedFile;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OtherSnapshots;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
@@ -145,7 +145,7 @@ final class SnapshotWalk implements AutoCloseable {
         plan =
             Optional.of(
                 recovery.plan(
-                    request, PathsLeftOut.NOTHING, new DecryptedFile(file, snapshot), origin));
+                    request, PathsLeftOut.NOTHING, new SnapshotWithFile(file, snapshot), origin));
         return walk(option.chosen().isPresent() ? declined() : planned());
       }
     }
@@ -393,8 +393,8 @@ final class SnapshotWalk implements AutoCloseable {
         return LaterEdits.between(plan(), seen);
       }
       // The newer snapshot's keyring opens this one without another prompt.
-      try (DecryptedFile opened =
-          DecryptedFile.of(
+      try (SnapshotWithFile opened =
+          SnapshotWithFile.of(
               TemporarySnapshot.copy(context, history().select(next.get())),
               sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
         return LaterEdits.between(

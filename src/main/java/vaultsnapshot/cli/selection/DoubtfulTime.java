@@ -37,7 +37,7 @@ public final class DoubtfulTime {
    */
   public static void warn(CommandContext context, SelectedSnapshot selected, long raftIndex)
       throws InterruptedException {
-    if (selected instanceof SnapshotInFolder inFolder) {
+    if (selected instanceof ExternalSnapshot inFolder) {
       warn(context, inFolder);
     }
     if (!(selected instanceof SnapshotInBucket stored) || !stored.isOurs()) {
@@ -60,7 +60,7 @@ public final class DoubtfulTime {
     }
   }
 
-  private static void warn(CommandContext context, SnapshotInFolder selected)
+  private static void warn(CommandContext context, ExternalSnapshot selected)
       throws InterruptedException {
     try {
       OptionalInt position = selected.folder().positionOf(selected.location());

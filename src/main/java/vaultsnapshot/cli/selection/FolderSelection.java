@@ -16,7 +16,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.history.HistoryFile;
 
 /** Selects a snapshot by its time from the history that {@code --history} names. */
-record FolderSelection(CommandContext context, FolderHistory history) {
+record FolderSelection(CommandContext context, ExternalHistory history) {
   /** How long after a snapshot's time a job may still be storing it. */
   private static final Duration MAX_UPLOAD = Duration.ofHours(1);
 

@@ -21,7 +21,7 @@ public record RaftIndexOrder(HistoryAddress address, List<String> drops) {
   private static final int COMPARED = 10;
 
   /** Compares the snapshot at a position with the ten before it. */
-  public static RaftIndexOrder from(FolderHistory history, int start)
+  public static RaftIndexOrder from(ExternalHistory history, int start)
       throws IOException, InterruptedException {
     List<HistoryFile> files = new ArrayList<>();
     for (int position = start;

@@ -105,7 +105,7 @@ public final class SealKeyChange {
     if (!EarlierKeys.shouldBeCompared(seal)) {
       return new Comparison(Outcome.SAME_KEY);
     }
-    Optional<FolderHistory> folder = FolderHistory.containing(context, location);
+    Optional<ExternalHistory> folder = ExternalHistory.containing(context, location);
     if (folder.isEmpty() && !CatalogConnection.isAddress(location)) {
       return new Comparison(Outcome.SAME_KEY);
     }
@@ -145,7 +145,7 @@ public final class SealKeyChange {
     }
   }
 
-  private static Comparison compareInFolder(FolderHistory folder, String location, Seal seal)
+  private static Comparison compareInFolder(ExternalHistory folder, String location, Seal seal)
       throws IOException, InterruptedException {
     SealWitnesses witnesses = new SealWitnesses(folder);
     List<HistoryFile> files;

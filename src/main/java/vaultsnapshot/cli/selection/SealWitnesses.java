@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * Chooses the snapshots in a history whose seal keys another snapshot's key is compared with, as
  * {@code EarlierKeys} does for this program's backups.
  */
-record SealWitnesses(FolderHistory history) {
+record SealWitnesses(ExternalHistory history) {
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
   List<HistoryFile> of(String location) throws IOException, InterruptedException {

@@ -31,7 +31,7 @@ public interface SnapshotHistory extends AutoCloseable {
 
   /** Opens the history that the command's options and variables specify. The caller closes it. */
   static SnapshotHistory open(CommandContext context) throws IOException, InterruptedException {
-    Optional<FolderHistory> folder = FolderHistory.of(context);
+    Optional<ExternalHistory> folder = ExternalHistory.of(context);
     return folder.isPresent() ? folder.get() : new CatalogHistory(CatalogConnection.open(context));
   }
 
@@ -66,7 +66,7 @@ public interface SnapshotHistory extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the most snapshots that one search reads. */
+  /** Returns the maximum number of snapshots that one search reads. */
   default int maxSearched() {
     return Integer.MAX_VALUE;
   }

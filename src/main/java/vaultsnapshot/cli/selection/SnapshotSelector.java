@@ -117,12 +117,12 @@ public final class SnapshotSelector {
     if (file.isPresent() || CatalogConnection.isAddress(argument)) {
       String location =
           file.map(path -> path.toAbsolutePath().normalize().toString()).orElse(argument);
-      Optional<FolderHistory> around = FolderHistory.containing(context, location);
+      Optional<ExternalHistory> around = ExternalHistory.containing(context, location);
       if (around.isPresent()) {
         return around.get().selectAt(location);
       }
     } else if (context.history().address().isPresent()) {
-      return findInFolder(context, FolderHistory.of(context).orElseThrow(), argument, doubt);
+      return findInFolder(context, ExternalHistory.of(context).orElseThrow(), argument, doubt);
     }
     if (file.isPresent()) {
       return SnapshotFile.select(file.get());
@@ -135,7 +135,7 @@ public final class SnapshotSelector {
   }
 
   private static SelectedSnapshot findInFolder(
-      CommandContext context, FolderHistory folder, String argument, Doubt doubt)
+      CommandContext context, ExternalHistory folder, String argument, Doubt doubt)
       throws IOException, InterruptedException {
     Optional<Instant> until = until(argument);
     if (until.isEmpty()) {

@@ -183,7 +183,7 @@ public final class TemporarySnapshot implements AutoCloseable {
       return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));
     } catch (DamagedArchiveException damaged) {
       file.close();
-      throw selected instanceof SnapshotInFolder
+      throw selected instanceof ExternalSnapshot
           ? damaged.ifTruncated(
               "A job may still be writing it. To choose another snapshot, run 'vault-snapshot list%s'"
                   .formatted(context.history().typedOption()))

@@ -59,7 +59,7 @@ public final class Backup {
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
     Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
-    RunProgress progress = new RunProgress(run);
+    RunState progress = new RunState(run);
     try {
       SnapshotName named = run.oldEvent().orElse(run.name());
       boolean needsOnlyAReceipt =
@@ -84,7 +84,7 @@ public final class Backup {
         && run.catalog().bucket().text(named.receiptKey()).isEmpty();
   }
 
-  private Receipt backUp(Run run, RunProgress progress) throws IOException, InterruptedException {
+  private Receipt backUp(Run run, RunState progress) throws IOException, InterruptedException {
     StageTimer stages = progress.stages();
     Optional<BucketObject> existing =
         stages.time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
@@ -112,7 +112,7 @@ public final class Backup {
       }
       ReceiptWriter receipts = new ReceiptWriter(run, progress, run.name());
       Receipt receipt = stages.time(BackupStage.RECEIPT, () -> receipts.write(snapshot));
-      progress.record(RunProgress.Stored.WITH_RECEIPT);
+      progress.record(RunState.Stored.WITH_RECEIPT);
       warnings.aboutChanges(receipt);
       tagOldSnapshots(run, stages);
       return receipt;
@@ -124,12 +124,12 @@ public final class Backup {
    * that snapshot comes from another cluster.
    */
   private Receipt useExistingOfThisCluster(
-      Run run, RunProgress progress, BucketObject existing, VaultClient vault)
+      Run run, RunState progress, BucketObject existing, VaultClient vault)
       throws IOException, InterruptedException {
     ActiveNode node =
         progress.stages().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
-      progress.record(RunProgress.Stored.UNUSABLE);
+      progress.record(RunState.Stored.UNUSABLE);
       throw new ExplainedException(
           "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
@@ -141,9 +141,9 @@ public final class Backup {
     return useExisting(run.name(), run, progress);
   }
 
-  private Receipt useExisting(SnapshotName name, Run run, RunProgress progress)
+  private Receipt useExisting(SnapshotName name, Run run, RunState progress)
       throws IOException, InterruptedException {
-    progress.record(RunProgress.Stored.EXISTING);
+    progress.record(RunState.Stored.EXISTING);
     ReceiptWriter receipts = new ReceiptWriter(run, progress, name);
     Receipt receipt = progress.stages().time(BackupStage.RECEIPT, receipts::findOrRebuild);
     tagOldSnapshots(run, progress.stages());

@@ -15,7 +15,7 @@ import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(Run run, RunProgress progress, SnapshotName name) {
+record ReceiptWriter(Run run, RunState progress, SnapshotName name) {
   /**
    * The delay between checks for a missing receipt. Another run may have stored the snapshot just
    * now, and may still be writing its receipt.
@@ -74,7 +74,7 @@ record ReceiptWriter(Run run, RunProgress progress, SnapshotName name) {
   }
 
   private ExplainedException deleted() {
-    progress.record(RunProgress.Stored.UNUSABLE);
+    progress.record(RunState.Stored.UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
             .formatted(name.key()));
@@ -90,7 +90,7 @@ record ReceiptWriter(Run run, RunProgress progress, SnapshotName name) {
       snapshot =
           progress.stages().time(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
     } catch (DamagedArchiveException damaged) {
-      progress.record(RunProgress.Stored.UNUSABLE);
+      progress.record(RunState.Stored.UNUSABLE);
       throw new ExplainedException(
           "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
               .formatted(name.key(), damaged.getMessage()),

@@ -14,7 +14,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * What is fixed when a backup or a setup check starts. {@link RunProgress} has what changes.
+ * What is fixed when a backup or a setup check starts. {@link RunState} has what changes.
  *
  * @param deadline when the work must end, so that time is left to clean up
  * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault

@@ -36,7 +36,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 final class Transfer {
   private final Run run;
-  private final RunProgress progress;
+  private final RunState progress;
   private final StageTimer stages;
   private final VaultClient vault;
   private final Login login;
@@ -54,11 +54,7 @@ final class Transfer {
    * @param previous the newest snapshot in the bucket
    */
   Transfer(
-      Run run,
-      RunProgress progress,
-      VaultClient vault,
-      Login login,
-      Optional<BucketObject> previous) {
+      Run run, RunState progress, VaultClient vault, Login login, Optional<BucketObject> previous) {
     this.run = run;
     this.progress = progress;
     this.stages = progress.stages();
@@ -218,10 +214,10 @@ final class Transfer {
           stages.time(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
-      progress.record(RunProgress.Stored.COMMITTED);
+      progress.record(RunState.Stored.COMMITTED);
       return new CommittedSnapshot(snapshot, stored);
     } catch (UnclearCommitException | InterruptedException unanswered) {
-      progress.record(RunProgress.Stored.UNCLEAR);
+      progress.record(RunState.Stored.UNCLEAR);
       throw unanswered;
     }
   }

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.EntryOrder;
+import vaultsnapshot.core.archive.EntryOrderCheck;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.SealLayout;
 import vaultsnapshot.core.archive.Sha256;
@@ -111,7 +111,7 @@ public final class SealedSnapshot {
     try (EntryReader reader = new EntryReader(archive.open())) {
       takenAt = reader.archive().time();
       long bytes = 0;
-      EntryOrder order = new EntryOrder();
+      EntryOrderCheck order = new EntryOrderCheck();
       while (reader.next("")) {
         order.add(reader.keyBytes());
         String key = reader.key();

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * the one that they want, so they would miss a record that is out of order, while a server loads
  * it.
  */
-public final class EntryOrder {
+public final class EntryOrderCheck {
   private byte[] previous = {};
   private boolean isAscending = true;
 

@@ -14,10 +14,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.products.PolicyFormatter;
 
 /** Recognizes an ACL policy that its owner has repaired by hand, and perhaps extended. */
-final class PolicyRepair {
+final class RepairedPolicy {
   private static final String TEXT = "Raw";
 
-  private PolicyRepair() {}
+  private RepairedPolicy() {}
 
   /**
    * Returns whether each path that the incident changed has its old rules again. This compares by

@@ -6,7 +6,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Retries;
 
 /** How far one backup has come. Its receipt reports that, or else its error message. */
-final class RunProgress {
+final class RunState {
   private final StageTimer stages;
   private final Retries transferAttempts;
   private Stored stored = Stored.NOTHING;
@@ -38,7 +38,7 @@ final class RunProgress {
     }
   }
 
-  RunProgress(Run run) {
+  RunState(Run run) {
     RunDependencies dependencies = run.dependencies();
     stages = new StageTimer(dependencies.clock(), dependencies.log());
     transferAttempts =

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param stored the file or S3 object
  * @param time the time in the archive, if it was already read
  */
-record SnapshotInFolder(FolderHistory folder, SelectedSnapshot stored, Optional<Instant> time)
+record ExternalSnapshot(ExternalHistory folder, SelectedSnapshot stored, Optional<Instant> time)
     implements SelectedSnapshot {
   @Override
   public String location() {

@@ -5,8 +5,11 @@ import java.time.Instant;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
-/** A decrypted snapshot and its temporary file. Closing this object closes both. */
-public record DecryptedFile(TemporarySnapshot file, OpenSnapshot snapshot)
+/**
+ * An open snapshot and its temporary file, whose records stay encrypted. Closing this object closes
+ * both.
+ */
+public record SnapshotWithFile(TemporarySnapshot file, OpenSnapshot snapshot)
     implements AutoCloseable {
   /** Decrypts a snapshot. */
   @FunctionalInterface
@@ -18,10 +21,10 @@ public record DecryptedFile(TemporarySnapshot file, OpenSnapshot snapshot)
    * Decrypts the snapshot in a temporary file, and takes ownership of the file. Closes the file if
    * decryption fails.
    */
-  public static DecryptedFile of(TemporarySnapshot file, Unsealer unsealer)
+  public static SnapshotWithFile of(TemporarySnapshot file, Unsealer unsealer)
       throws IOException, InterruptedException {
     try {
-      return new DecryptedFile(file, unsealer.unseal(file.read()));
+      return new SnapshotWithFile(file, unsealer.unseal(file.read()));
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;

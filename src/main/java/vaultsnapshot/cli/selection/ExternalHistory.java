@@ -26,13 +26,11 @@ import vaultsnapshot.recovery.history.LocalFolder;
 import vaultsnapshot.recovery.history.SnapshotFolder;
 import vaultsnapshot.recovery.history.Timeline;
 
-/**
- * The snapshots that any tool stored where {@code --history} says. Nothing is ever written there.
- */
-public final class FolderHistory implements SnapshotHistory {
+/** Read-only access to the snapshots in the directory or S3 prefix that {@code --history} names. */
+public final class ExternalHistory implements SnapshotHistory {
   /**
-   * The most snapshots that one search downloads. Unlike this program's backups, a job's history
-   * may never be thinned out.
+   * The maximum number of snapshots that one search downloads. Unlike this program's backups, a
+   * job's history may never be thinned out.
    */
   private static final int MAX_SEARCHED = 1_000;
 
@@ -44,14 +42,14 @@ public final class FolderHistory implements SnapshotHistory {
   private final Timeline timeline;
   private final Map<Entry, HistoryFile> files = new HashMap<>();
 
-  private FolderHistory(CommandContext context, HistoryAddress address, Timeline timeline) {
+  private ExternalHistory(CommandContext context, HistoryAddress address, Timeline timeline) {
     this.context = context;
     this.address = address;
     this.timeline = timeline;
   }
 
   /** Returns the command's history if it has the option. Reads nothing yet. */
-  public static Optional<FolderHistory> of(CommandContext context)
+  public static Optional<ExternalHistory> of(CommandContext context)
       throws IOException, InterruptedException {
     Optional<HistoryAddress> given = context.history().address();
     if (given.isEmpty()) {
@@ -62,11 +60,11 @@ public final class FolderHistory implements SnapshotHistory {
         context
             .history()
             .timeline(() -> new Timeline(address, openFolder(context, address), progress(context)));
-    return Optional.of(new FolderHistory(context, address, timeline));
+    return Optional.of(new ExternalHistory(context, address, timeline));
   }
 
   /** Returns the command's history if it contains the file or the S3 URI. */
-  static Optional<FolderHistory> containing(CommandContext context, String location)
+  static Optional<ExternalHistory> containing(CommandContext context, String location)
       throws IOException, InterruptedException {
     return context.history().address().flatMap(address -> address.nameOf(location)).isPresent()
         ? of(context)
@@ -154,14 +152,14 @@ public final class FolderHistory implements SnapshotHistory {
           Printable.line(entry.location())
               + " changed while this command ran. Run the command again.");
     }
-    return new SnapshotInFolder(this, stored, Optional.of(file.time()));
+    return new ExternalSnapshot(this, stored, Optional.of(file.time()));
   }
 
   /**
    * Selects the file at a location in this history, whatever its time. Doesn't list the history.
    */
   SelectedSnapshot selectAt(String location) throws IOException, InterruptedException {
-    return new SnapshotInFolder(
+    return new ExternalSnapshot(
         this, find(address.nameOf(location).orElseThrow()), Optional.empty());
   }
 

@@ -44,7 +44,7 @@ import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** The rules of {@code --history}. A real S3 can't be told when it stored an object. */
-final class FolderHistoryIT {
+final class ExternalHistoryIT {
   enum Storage {
     S3,
     DIRECTORY
