@@ -212,6 +212,7 @@ final class ArchitectureTest {
             "Failures",
             "LiveSecret",
             "MissingAwsCredentials",
+            "RestoredMount",
             "S3ErrorMapper",
             "SecretStore");
   }

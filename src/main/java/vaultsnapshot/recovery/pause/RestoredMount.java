@@ -112,12 +112,28 @@ public final class RestoredMount {
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;
     try {
-      api.write(path, Json.of());
+      requestRotation(api, path);
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
           "The static role %s in the mount %s may return an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
               .formatted(role, mount, failure.getMessage(), api.arguments(path)));
+    }
+  }
+
+  /**
+   * Vault responds with "duplicate item" if the engine queues the role during the request, as it
+   * does after a restore and on a timer. That error hides the rotation's result, so rotate again.
+   */
+  private static void requestRotation(DataApi api, String path)
+      throws VaultException, InterruptedException {
+    try {
+      api.write(path, Json.of());
+    } catch (VaultException failure) {
+      if (!failure.getMessage().contains("duplicate item")) {
+        throw failure;
+      }
+      api.write(path, Json.of());
     }
   }
 

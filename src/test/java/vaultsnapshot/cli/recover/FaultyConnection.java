@@ -69,6 +69,15 @@ public final class FaultyConnection implements AutoCloseable {
             });
   }
 
+  /** Responds to the first write to a path with Vault's status 500 and this error. */
+  public AtomicInteger failOnceWith(String path, String error) {
+    proxy.reset();
+    return proxy.fault(
+        1,
+        request -> isWrite(request) && pathOf(request).equals(path),
+        _ -> FakeVault.json(500, "{\"errors\":[\"%s\"]}".formatted(error)));
+  }
+
   /**
    * After the first write below a path, answers the next reads there as before that write, like a
    * lagging standby. Call it after {@link #failOnce}.

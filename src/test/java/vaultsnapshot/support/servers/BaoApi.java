@@ -201,7 +201,12 @@ public final class BaoApi {
   }
 
   private BaoAnswer checked(String method, String path, Optional<JsonObject> body) {
-    return checked(method, path, call(method, path, body));
+    BaoAnswer answer = call(method, path, body);
+    // A static role's rotation can collide with the engine's own pass over its rotation queue.
+    if (path.contains("/rotate-role/") && answer.body().toString().contains("duplicate item")) {
+      answer = call(method, path, body);
+    }
+    return checked(method, path, answer);
   }
 
   private BaoAnswer checked(String method, String path, BaoAnswer answer) {

@@ -376,20 +376,7 @@ final class FailedWritesIT {
   @Tag("openbao-only")
   void secondRunOfWholeRotatesTheStaticRole(boolean isSaved) {
     try (PostgresServer database = PostgresServer.start()) {
-      database.query("CREATE ROLE app LOGIN");
-      vault.enable(name, "database");
-      vault.write(
-          name + "/config/main",
-          "{'plugin_name':'postgresql-database-plugin','connection_url':'%s','username':'%s','password':'%s','allowed_roles':'*'}",
-          database.connectionUrl(),
-          PostgresServer.ADMINISTRATOR,
-          PostgresServer.PASSWORD);
-      vault.write(
-          name + "/static-roles/app",
-          "{'db_name':'main','username':'app','rotation_period':'24h'}");
-      String snapshot = vault.snapshot();
-      vault.write(name + "/rotate-role/app", "{}");
-      vault.delete("sys/mounts/" + name);
+      String snapshot = loseMountWithStaticRole(database);
       String file = vault.file("whole.json").toString();
       output(vault.recover(snapshot, name + "/", "--whole", "--out", file), 0);
       OperatorSteps.interruptRecover(vault, snapshot, name + "/", "--whole");
@@ -404,5 +391,39 @@ final class FailedWritesIT {
       assertThat(database.accepts("app", vault.read(name + "/static-creds/app", "password")))
           .isTrue();
     }
+  }
+
+  @Test
+  @Tag("vault")
+  @Tag("openbao-only")
+  void rotationThatCollidesWithTheEnginesQueueIsRepeated() {
+    try (PostgresServer database = PostgresServer.start()) {
+      String snapshot = loseMountWithStaticRole(database);
+      AtomicInteger unused = connection.failOnceWith(name + "/rotate-role/app", "duplicate item");
+
+      output(vault.recover(connection.cli(), snapshot, name + "/", "--whole"), 0);
+
+      assertThat(unused).hasValue(0);
+      assertThat(database.accepts("app", vault.read(name + "/static-creds/app", "password")))
+          .isTrue();
+    }
+  }
+
+  /** Returns a snapshot of the mount, in which the role's password is outdated. */
+  private String loseMountWithStaticRole(PostgresServer database) {
+    database.query("CREATE ROLE app LOGIN");
+    vault.enable(name, "database");
+    vault.write(
+        name + "/config/main",
+        "{'plugin_name':'postgresql-database-plugin','connection_url':'%s','username':'%s','password':'%s','allowed_roles':'*'}",
+        database.connectionUrl(),
+        PostgresServer.ADMINISTRATOR,
+        PostgresServer.PASSWORD);
+    vault.write(
+        name + "/static-roles/app", "{'db_name':'main','username':'app','rotation_period':'24h'}");
+    String snapshot = vault.snapshot();
+    vault.write(name + "/rotate-role/app", "{}");
+    vault.delete("sys/mounts/" + name);
+    return snapshot;
   }
 }
