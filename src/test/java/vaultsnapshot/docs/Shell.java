@@ -11,6 +11,7 @@ import java.util.Set;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Terminal;
 
 /** An interactive shell on a terminal. It reads '#' and '!' differently than a script does. */
 public enum Shell {
@@ -26,7 +27,7 @@ public enum Shell {
             ? "bash --norc --noediting -i"
             : "'" + InstalledTools.zsh() + "' --no-rcs --no-zle -i";
     ProcessBuilder builder =
-        new ProcessBuilder("timeout", "300", "script", "-qec", shell, "/dev/null")
+        new ProcessBuilder("timeout", Terminal.LIMIT, "script", "-qec", shell, "/dev/null")
             .directory(folder.toFile())
             .redirectErrorStream(true);
     builder.environment().keySet().retainAll(Set.of("PATH"));

@@ -2,7 +2,6 @@ package vaultsnapshot.support.servers;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -68,9 +67,7 @@ public final class HaProxy implements AutoCloseable {
             folder,
             command,
             Map.of("LD_LIBRARY_PATH", installed.resolve("libraries").toString()))
-        .awaitReady(
-            Duration.ofSeconds(30),
-            () -> checksHealth ? isReady(cluster, mode) : responds(cluster));
+        .awaitReady(() -> checksHealth ? isReady(cluster, mode) : responds(cluster));
   }
 
   private boolean responds(LocalCluster cluster) {

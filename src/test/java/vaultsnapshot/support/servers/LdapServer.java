@@ -2,7 +2,6 @@ package vaultsnapshot.support.servers;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +62,7 @@ public final class LdapServer implements AutoCloseable {
             url);
     LocalProcess.start(
             "slapd", folder, command, Map.of("LD_LIBRARY_PATH", installation + "/libraries"))
-        .awaitReady(Duration.ofSeconds(30), () -> accepts("admin", PASSWORD));
+        .awaitReady(() -> accepts("admin", PASSWORD));
     add(BASE, Map.of("objectClass", "organization"));
   }
 

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +88,7 @@ public final class Listeners implements AutoCloseable {
     String nginx = InstalledTools.nginx().toString();
     List<String> command =
         List.of(nginx, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
-    LocalProcess.start("nginx", folder, command, Map.of())
-        .awaitReady(Duration.ofSeconds(30), this::gatewayListens);
+    LocalProcess.start("nginx", folder, command, Map.of()).awaitReady(this::gatewayListens);
   }
 
   private String certificateAndKey() {

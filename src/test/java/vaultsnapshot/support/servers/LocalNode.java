@@ -6,7 +6,6 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -18,7 +17,6 @@ import okhttp3.tls.HeldCertificate;
 
 /** A server of OpenBao or HashiCorp Vault. You can kill, freeze and restart it. */
 public final class LocalNode {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
 
   private final Product product;
   private final String id;
@@ -122,8 +120,7 @@ public final class LocalNode {
     List<String> command =
         List.of(program.toString(), "server", "-config=" + folder.resolve("server.json"));
     process = Optional.of(LocalProcess.start(id, clusterFolder, command, variables));
-    process()
-        .awaitReady(READY_LIMIT, () -> api.statusOf("sys/seal-status").equals(Optional.of(200)));
+    process().awaitReady(() -> api.statusOf("sys/seal-status").equals(Optional.of(200)));
   }
 
   /** Makes the next start one of the product's newest server. */
@@ -186,7 +183,7 @@ public final class LocalNode {
    * to {@link LocalCluster#leader}.
    */
   public void awaitUnsealed() {
-    process().awaitReady(READY_LIMIT, this::isUnsealed);
+    process().awaitReady(this::isUnsealed);
   }
 
   String endOfLog() {

@@ -13,6 +13,9 @@ import vaultsnapshot.support.Machine;
 
 /** A server process with a log file. */
 final class LocalProcess implements AutoCloseable {
+  /** Only ends a start that hangs. Beside all other tests, a start takes ten times as long. */
+  static final Duration START_LIMIT = Duration.ofMinutes(5);
+
   private static final int LOG_TAIL_LINES = 25;
 
   private final String name;
@@ -52,11 +55,11 @@ final class LocalProcess implements AutoCloseable {
    *
    * @throws TestServerException with the end of the log, if the process ends or isn't ready in time
    */
-  void awaitReady(Duration limit, BooleanSupplier ready) {
+  void awaitReady(BooleanSupplier ready) {
     try {
       Waiting.until(
           name + " is ready",
-          limit,
+          START_LIMIT,
           () -> {
             if (!process.isAlive()) {
               throw new TestServerException(name + " ended with exit code " + process.exitValue());

@@ -37,7 +37,7 @@ final class LocalstackInDocker implements LocalstackServer {
             .withEnv("CUSTOM_SSL_CERT_PATH", CERTIFICATE)
             .withEnv("SKIP_SSL_CERT_DOWNLOAD", "1")
             .withEnv("DISABLE_EVENTS", "1")
-            .withStartupTimeout(START_LIMIT)
+            .withStartupTimeout(LocalProcess.START_LIMIT)
             .withCreateContainerCmdModifier(LocalstackInDocker::publishOnLoopback)
             .withCopyToContainer(
                 Transferable.of(LocalstackServer.pem(certificate), READABLE_BY_ALL), CERTIFICATE);
@@ -46,7 +46,7 @@ final class LocalstackInDocker implements LocalstackServer {
       URI endpoint = URI.create("https://localhost:" + container.getMappedPort(PORT));
       Waiting.until(
           "LocalStack answers at " + endpoint,
-          START_LIMIT,
+          LocalProcess.START_LIMIT,
           () -> LocalstackServer.isReady(endpoint, ca));
       return new LocalstackInDocker(container, endpoint);
     } catch (ContainerLaunchException | TestServerException failure) {

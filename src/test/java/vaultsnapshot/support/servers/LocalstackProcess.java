@@ -62,7 +62,7 @@ final class LocalstackProcess implements LocalstackServer {
     LocalProcess process = LocalProcess.start("localstack", folder, command, environment);
     LocalstackProcess server = new LocalstackProcess(endpoint, folder, process);
     try {
-      process.awaitReady(START_LIMIT, () -> LocalstackServer.isReady(endpoint, ca));
+      process.awaitReady(() -> LocalstackServer.isReady(endpoint, ca));
     } catch (RuntimeException failure) {
       server.close();
       throw failure;

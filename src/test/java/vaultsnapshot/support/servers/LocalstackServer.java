@@ -11,7 +11,6 @@ import okhttp3.tls.HeldCertificate;
 
 /** A running LocalStack, either a process or a Docker container. */
 interface LocalstackServer extends AutoCloseable {
-  Duration START_LIMIT = Duration.ofMinutes(2);
 
   /** Returns the https address of all services. */
   URI endpoint();

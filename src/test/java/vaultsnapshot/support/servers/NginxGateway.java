@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -40,8 +39,7 @@ public final class NginxGateway implements AutoCloseable {
     String program = InstalledTools.nginx().toString();
     List<String> command =
         List.of(program, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
-    LocalProcess.start("nginx", folder, command, Map.of())
-        .awaitReady(Duration.ofSeconds(30), this::listens);
+    LocalProcess.start("nginx", folder, command, Map.of()).awaitReady(this::listens);
   }
 
   /** Without a master, there is only one process to end, and it keeps the user who starts it. */

@@ -3,7 +3,6 @@ package vaultsnapshot.support.servers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,6 @@ public final class PostgresServer implements AutoCloseable {
   public static final String ADMINISTRATOR = "postgres";
 
   public static final String PASSWORD = "administrator";
-
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
   private final WorkFolder folder;
   private final int port;
@@ -47,14 +44,14 @@ public final class PostgresServer implements AutoCloseable {
     List<String> create = new ArrayList<>(asOrdinaryUser("initdb"));
     create.addAll(List.of("--pgdata=" + data, "--username=" + ADMINISTRATOR));
     create.addAll(List.of("--auth=scram-sha-256", "--pwfile=" + password, "--no-sync"));
-    LocalProcess.start("initdb", folder, create, Map.of()).awaitSuccess(START_LIMIT);
+    LocalProcess.start("initdb", folder, create, Map.of()).awaitSuccess(LocalProcess.START_LIMIT);
 
     List<String> serve = new ArrayList<>(asOrdinaryUser("postgres"));
     serve.addAll(List.of("-D", data, "-h", "127.0.0.1", "-p", Integer.toString(port)));
     // It needs no Unix socket, and its data needn't survive a power cut.
     serve.addAll(List.of("-k", "", "-F"));
     LocalProcess.start("postgres", folder, serve, Map.of())
-        .awaitReady(START_LIMIT, () -> accepts(ADMINISTRATOR, PASSWORD));
+        .awaitReady(() -> accepts(ADMINISTRATOR, PASSWORD));
   }
 
   /** PostgreSQL refuses to run as root. In a namespace of its own, root has another number. */

@@ -17,6 +17,11 @@ public final class Terminal {
   /** The answer that presses Ctrl-Z. */
   public static final String CTRL_Z = "\u001a";
 
+  /**
+   * Ends a session that hangs, before JUnit's own timeout would, so that its screen is reported.
+   */
+  public static final String LIMIT = "13m";
+
   private final Path folder;
   private final Map<String, String> environment;
 
@@ -38,7 +43,7 @@ public final class Terminal {
     Path script = Files.writeString(folder.resolve("commands"), commands);
     ProcessBuilder builder =
         new ProcessBuilder(
-                "timeout", "300", "script", "-qefc", "exec bash -e " + script, "/dev/null")
+                "timeout", LIMIT, "script", "-qefc", "exec bash -e " + script, "/dev/null")
             .directory(folder.toFile())
             .redirectErrorStream(true);
     builder.environment().clear();

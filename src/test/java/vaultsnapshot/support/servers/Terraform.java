@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Runs OpenTofu with the configuration in {@code src/test/resources/terraform}. */
 public final class Terraform implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final Path installation = InstalledTools.openTofu();
   private final WorkFolder folder = WorkFolder.temporary("terraform");

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
@@ -39,7 +38,7 @@ public final class VaultAgent implements AutoCloseable {
 
   /** Waits until the rendered file has this text. Fails if the agent has ended. */
   public void awaitRendered(String text) {
-    process.awaitReady(Duration.ofMinutes(2), () -> Files.exists(rendered) && read().equals(text));
+    process.awaitReady(() -> Files.exists(rendered) && read().equals(text));
   }
 
   public String log() {
