@@ -117,7 +117,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
 
   private List<String> parts(int named) {
     List<Change> shown = first.subList(0, named);
-    List<String> parts = new ArrayList<>(shown.stream().map(IntervalSummary::signed).toList());
+    List<String> parts = new ArrayList<>(shown.stream().map(IntervalSummary::describe).toList());
     List<String> rest = new ArrayList<>();
     for (Kind kind : ORDER) {
       long ofKind = shown.stream().filter(change -> change.kind() == kind).count();
@@ -131,6 +131,10 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     }
     gaps.forEach(gap -> parts.add("? " + gap));
     return parts;
+  }
+
+  private static String describe(Change change) {
+    return signed(change) + (change.createdAgain() ? " (created again)" : "");
   }
 
   /**

@@ -170,6 +170,20 @@ final class ScreensIT {
     }
   }
 
+  @Test
+  void recreatedGroupIsNotShownAsAnEdit() throws Exception {
+    try (BackedUpCluster other = new BackedUpCluster(1)) {
+      other.vault.identity("group", "ops", "{}");
+      other.backUpUntil(1);
+      other.vault.delete("identity/group/name/ops");
+      other.vault.identity("group", "ops", "{}");
+      other.backUpUntil(0);
+
+      assertThat(other.type("vault-snapshot diff --since 6h"))
+          .contains("~ identity/group/name/ops (created again)");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"n", "y"})
   void emptyPlanFollowsASearchThatIsDeclinedOrInVain(String answer) throws Exception {
