@@ -345,7 +345,7 @@ public final class ApprovalPrompt {
     if (hasRecap) {
       lines.addAll(recap.lines());
     }
-    if (Pager.show(context, lines, PAGER_CHOICES, options()) && hasRecap) {
+    if (Pager.show(context, report, lines, PAGER_CHOICES, options()) && hasRecap) {
       rowsShown = Line.height(recap.lines(), layout);
     }
   }

@@ -2,11 +2,13 @@ package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
 import java.util.List;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.text.Printable;
 
-/** Prints long text one screen at a time. */
+/** Prints a plan one screen at a time. */
 final class Pager {
   private Pager() {}
 
@@ -17,14 +19,15 @@ final class Pager {
    * @param choices the text that follows "Enter for more," in the question after each page
    * @param menu the text that the caller prints after the last page. Each page leaves room for it
    */
-  static boolean show(CommandContext context, List<Line> lines, String choices, String menu)
+  static boolean show(
+      CommandContext context, PlanReport report, List<Line> lines, String choices, String menu)
       throws IOException, InterruptedException {
     Layout layout = context.layouts().out();
-    String room = menu + "\n" + question(lines.size(), lines.size(), choices);
+    String room = menu + "\n" + question(report, lines.size(), lines.size(), choices);
     int start = 0;
     while (start < lines.size()) {
       if (start > 0
-          && !context.ask(question(start, lines.size(), choices), "an answer").isEmpty()) {
+          && !context.ask(question(report, start, lines.size(), choices), "an answer").isEmpty()) {
         return false;
       }
       List<Line> page = Line.page(lines.subList(start, lines.size()), room, layout);
@@ -34,7 +37,8 @@ final class Pager {
     return true;
   }
 
-  private static String question(int shown, int total, String choices) {
-    return "Line %d of %d. Enter for more, %s: ".formatted(shown, total, choices);
+  private static String question(PlanReport report, int shown, int total, String choices) {
+    return "Plan for %s, line %d of %d. Enter for more, %s: "
+        .formatted(Printable.line(report.cluster().address()), shown, total, choices);
   }
 }

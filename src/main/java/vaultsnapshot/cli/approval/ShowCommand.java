@@ -16,6 +16,7 @@ import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves
@@ -31,7 +32,6 @@ import vaultsnapshot.cli.terminal.Line;
     },
     description = "Needs no keys, token, snapshot or network. See docs/recover/plans.md.")
 public final class ShowCommand implements Callable<Integer> {
-  private static final String QUESTION = "Enter for all details, q to quit: ";
   private static final Folding FEW_PATHS = new Folding(3);
 
   private final CommandContext context;
@@ -55,15 +55,18 @@ public final class ShowCommand implements Callable<Integer> {
     PlanFile plan = PlanFile.read(file, "show");
     List<Line> details = new ArrayList<>(RequestTexts.of(plan, Folding.NONE));
     details.addAll(plan.render(layout, now));
-    boolean fits = Line.page(details, QUESTION, layout).size() == details.size();
+    String question =
+        "Plan for %s. Enter for all details, q to quit: "
+            .formatted(Printable.line(plan.report().cluster().address()));
+    boolean fits = Line.page(details, question, layout).size() == details.size();
     if (all || fits || layout.isPlain()) {
       Line.print(details, context.out(), layout);
       return ExitCode.SUCCESS;
     }
     Line.print(plan.overview(RequestTexts.of(plan, FEW_PATHS), layout, now), context.out(), layout);
     try {
-      if (context.ask(QUESTION, "an answer").isEmpty()) {
-        Pager.show(context, details, "q to quit", "");
+      if (context.ask(question, "an answer").isEmpty()) {
+        Pager.show(context, plan.report(), details, "q to quit", "");
       }
     } catch (InputEndedException quit) {
       context.print("");

@@ -104,7 +104,8 @@ final class SnapshotOpener implements AutoCloseable {
     Optional<String> otherKey = SealKeyChange.describe(context, sealed.location(), sealed.seal());
     if (otherKey.isPresent() && !execution.allows(Question.OTHER_SEAL_KEY)) {
       context.warn(otherKey.get());
-    } else if (otherKey.isPresent() && !context.confirms(otherKey.get() + "\nUse this snapshot?")) {
+    } else if (otherKey.isPresent()
+        && !context.confirms(otherKey.get() + "\n" + SealKeyChange.question(sealed.location()))) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
   }

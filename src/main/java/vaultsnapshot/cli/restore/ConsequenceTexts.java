@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
+import vaultsnapshot.cli.plan.text.FirstPaths;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
-import vaultsnapshot.recovery.restore.consequences.ItemChanges;
 import vaultsnapshot.recovery.restore.consequences.Rotations;
 import vaultsnapshot.recovery.snapshot.Lease;
 
@@ -24,31 +25,6 @@ import vaultsnapshot.recovery.snapshot.Lease;
  * @param listAll whether to show the ID of each lease
  */
 record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
-
-  /**
-   * Returns the text that says how many items have changed since the snapshot, and so are reverted
-   * by the restore.
-   */
-  static String lost(ItemChanges items) {
-    long all = items.added() + items.changed() + items.deleted();
-    String count =
-        all == 0
-            ? "No items have changed since the snapshot."
-            : ("Changes to %s since the snapshot: %d added, %d changed, %d deleted."
-                    + " To review them, run 'vault-snapshot diff' with this snapshot.")
-                .formatted(
-                    Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
-    if (items.insideMounts() > 0) {
-      count +=
-          "\nThis total includes %s inside added or deleted mounts, so 'diff' will show a lower total."
-              .formatted(Amounts.count(items.insideMounts(), "item"));
-    }
-    return items.unread().isEmpty()
-        ? count
-        : count
-            + "\nThe CLI couldn't read these namespaces. Any changes in them will also be lost: "
-            + Printable.line(String.join(", ", items.unread()));
-  }
 
   /**
    * Returns the plan's rows about lost keys, reverted passwords, and affected tokens and leases.
@@ -101,18 +77,32 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
    * plan shows it before all other changes.
    */
   String access() {
-    // Sort rare kinds of item first, so that a few groups aren't hidden among many users.
-    Map<String, Long> siblings =
-        consequences.access().stream()
-            .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
     return row(
         "Access",
         list(
             "The restore makes these access changes. Check who regains access:",
-            consequences.access().stream()
-                .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)))
-                .map(this::describe)
-                .toList()));
+            sortedAccess().map(this::describe).toList()));
+  }
+
+  /** Returns a row each for the first access changes and lost keys, to repeat before the prompt. */
+  String recap() {
+    List<String> access =
+        sortedAccess().map(change -> Printable.shellWord(change.path().text())).toList();
+    List<String> keys =
+        consequences.rotations().keys().stream()
+            .map(key -> Printable.shellWord(key.path()))
+            .toList();
+    return row("Access", FirstPaths.line("Changes", access))
+        + row("Keys", FirstPaths.line("Lost keys or key versions", keys));
+  }
+
+  /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
+  private Stream<Consequences.AccessRow> sortedAccess() {
+    Map<String, Long> siblings =
+        consequences.access().stream()
+            .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
+    return consequences.access().stream()
+        .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)));
   }
 
   private static String parentOf(Consequences.AccessRow row) {

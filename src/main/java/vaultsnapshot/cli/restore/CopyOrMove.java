@@ -25,6 +25,9 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
   OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
     OldCluster decided = known;
     while (comparison.isUndecided(decided) && context.terminal()) {
+      context.print(
+          "You are about to restore %s into %s."
+              .formatted(Printable.line(snapshot.location()), comparison.target().address()));
       decided = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
     }
     return decided;

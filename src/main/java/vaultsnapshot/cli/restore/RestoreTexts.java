@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
@@ -29,7 +30,6 @@ import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
-import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
@@ -58,6 +58,7 @@ final class RestoreTexts {
     RewriteReport report = plan.replacement().report();
     return header(snapshot, takenAt, plan, damage)
         + effects(plan, backup.isPresent(), listAll, folding)
+        + row("Downtime", "Requests fail while the cluster loads the snapshot.")
         + row(
             "Backup",
             backup
@@ -83,9 +84,9 @@ final class RestoreTexts {
             .formatted(plan.target().address(), source)
         + plan.impact()
             .consequences()
-            .map(found -> new ConsequenceTexts(found, false, new Folding(1)).access())
+            .map(found -> new ConsequenceTexts(found, false, Folding.NONE).recap())
             .orElse("")
-        + row("Lost", lost(plan));
+        + row("Lost", lost(plan, LostItems::summary));
   }
 
   /** Returns the rows that say which snapshot goes into which cluster. */
@@ -121,7 +122,7 @@ final class RestoreTexts {
     Optional<ConsequenceTexts> consequences =
         impact.consequences().map(found -> new ConsequenceTexts(found, listAll, folding));
     return consequences.map(ConsequenceTexts::access).orElse("")
-        + row("Lost", lost(plan), impact.isCompared() ? "" : lostUnseen(plan))
+        + row("Lost", lost(plan, LostItems::inPlan), impact.isCompared() ? "" : lostUnseen(plan))
         + consequences.map(texts -> texts.rows(hasBackup, plan.isRewritten())).orElse("")
         + row("Unchecked", tampering(plan), unchecked(plan, hasBackup))
         + row("Login", impact.access().map(RestoreTexts::login).orElse(""));
@@ -201,13 +202,14 @@ final class RestoreTexts {
     };
   }
 
-  private static String lost(RestorePlan plan) {
+  private static String lost(RestorePlan plan, Function<LostItems, String> wording) {
     ClusterComparison comparison = plan.comparison();
     String written =
         plan.impact()
             .consequences()
-            .flatMap(Consequences::items)
-            .map(ConsequenceTexts::lost)
+            .flatMap(found -> found.items().map(items -> new LostItems(items, found.access())))
+            .map(wording)
+            .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
     if (comparison.source() == ClusterComparison.Source.TARGET) {
       return written;
@@ -216,9 +218,8 @@ final class RestoreTexts {
         comparison.target().contents().isEmpty()
             ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
-    return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
-        + "\n"
-        + lostLogins(plan);
+    String data = comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all;
+    return (data + "\n" + lostLogins(plan)).strip();
   }
 
   private static String lostLogins(RestorePlan plan) {

@@ -93,11 +93,16 @@ public final class SealKeyChange {
                       .formatted(Printable.shellWord(location), context.aws().typedOptions())
                   : "pass the file without --history:\n  " + Printable.shellWord(location)));
     }
-    if (!context.confirms("Use this snapshot?")) {
+    if (!context.confirms(question(location))) {
       throw new ExplainedException(
           "The snapshot wasn't used, and the cluster was not changed. To find another snapshot, run 'vault-snapshot list%s'."
               .formatted(context.history().typedOption()));
     }
+  }
+
+  /** Returns the question that follows the warning. No plan has named the snapshot by then. */
+  public static String question(String location) {
+    return "Snapshot: %s\nUse this snapshot?".formatted(Printable.line(location));
   }
 
   private static Comparison compare(CommandContext context, String location, Seal seal)

@@ -44,7 +44,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
    * Warns of an unexpected AWS account or profile, and returns whether to continue. Scripts aren't
    * prompted, because that would consume the answer meant for another question.
    */
-  boolean confirmAccount(boolean dryRun) throws IOException, InterruptedException {
+  boolean confirmAccount(String cluster, boolean dryRun) throws IOException, InterruptedException {
     if (target.mismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
       return true;
     }
@@ -52,7 +52,8 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     target.overriddenProfile().ifPresent(this::warnAboutProfile);
     return dryRun
         || !context.terminal()
-        || context.confirms("Continue in your current AWS account?");
+        || context.confirms(
+            "Set up the backups of %s in your current AWS account?".formatted(cluster));
   }
 
   private void warnAboutProfile(String saved) {

@@ -3,7 +3,9 @@ package vaultsnapshot.cli.stack;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.plan.text.FirstPaths;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
@@ -100,7 +103,7 @@ public final class SetupCommand implements Callable<Integer> {
       SetupPlan plan = setup.plan(request);
       AccountDialog account = new AccountDialog(context, plan.target());
       context.print(describe(plan, account, settings));
-      if (plan.choosesAccount() && !account.confirmAccount(dryRun)) {
+      if (plan.choosesAccount() && !account.confirmAccount(cluster, dryRun)) {
         context.print("Nothing was changed.");
         return ExitCode.FAILED;
       }
@@ -108,7 +111,8 @@ public final class SetupCommand implements Callable<Integer> {
           && !plan.nodes().isEmpty()
           && yes.confirmsOptional(
               context,
-              "Add the node addresses to VaultAddr? Answer no if Lambda can only reach a load balancer.")) {
+              "Add the node addresses of %s to VaultAddr? Answer no if Lambda can only reach a load balancer."
+                  .formatted(cluster))) {
         plan = plan.withNodes();
       }
       plan = askAboutHeaders(plan, settings.headers());
@@ -121,7 +125,7 @@ public final class SetupCommand implements Callable<Integer> {
       } else if (dryRun) {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
-      } else if (yes.confirms(context, "Apply these changes?")) {
+      } else if (yes.confirms(context, summary(plan, settings) + "\nApply these changes?")) {
         String arn = setup.write(plan);
         context.print(
             (plan.missing().contains(Part.SECRET)
@@ -164,7 +168,8 @@ public final class SetupCommand implements Callable<Integer> {
             "Without --dry-run, the command asks whether to copy these headers into the Secrets Manager secret.");
         return plan;
       } else if (context.confirms(
-          "Copy these headers into the Secrets Manager secret? Answer no if they contain a personal token, because backups stop when that token expires.")) {
+          "Copy these headers into the Secrets Manager secret of %s? Answer no if they contain a personal token, because backups stop when that token expires."
+              .formatted(cluster))) {
         return plan.withHeaders();
       }
     }
@@ -268,6 +273,28 @@ public final class SetupCommand implements Callable<Integer> {
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
                     + SetupPlan.join(plan.nodes()));
+  }
+
+  /** Repeats the essentials, because questions and warnings can push the plan off the screen. */
+  private String summary(SetupPlan plan, VaultSettings vault) {
+    List<String> access = new ArrayList<>();
+    for (Part part : Part.values()) {
+      if (plan.missing().contains(part)) {
+        access.add(
+            switch (part) {
+              case POLICY -> "sys/policies/acl/" + role;
+              case LOGIN_METHOD -> "auth/approle/";
+              case ROLE -> "auth/approle/role/" + role;
+              case SECRET -> "a secret ID of the AppRole '%s'".formatted(role);
+            });
+      }
+    }
+
+    String text =
+        "In short: this sets up the backups of %s (%s). No downtime.\n%s"
+            .formatted(
+                cluster, vault.addresses().getFirst(), FirstPaths.line("Creates in Vault", access));
+    return text.strip();
   }
 
   private void warnAboutRegion(SamConfig config) throws InvalidInputException {

@@ -589,7 +589,7 @@ final class SetupIT {
     addFirstCluster("111122223333");
     String state = state();
     String screen = setUpOnATerminal(LocalAws.shared().environment());
-    assertThat(screen).contains("Continue in your current AWS account?", "exit 3");
+    assertThat(screen).contains("in your current AWS account?", "exit 3");
     assertThat(state()).isEqualTo(state);
   }
 
@@ -662,7 +662,7 @@ final class SetupIT {
         .contains(
             "uses AWS account 111122223333",
             "has the AWS profile prod",
-            "Continue in your current AWS account?",
+            "in your current AWS account?",
             "exit 3");
   }
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.Layout;
@@ -13,14 +13,14 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * The few lines that precede an approval prompt if the start of the plan has scrolled off the
- * screen: the cluster, the snapshot, access changes, lost work and downtime.
+ * screen: the cluster, the snapshot, access changes, lost work, conflicts and downtime.
  */
 public record PlanRecap(PlanReport report, Layout layout, Instant now) {
-  private static final int MAX_PATHS = 3;
-
   /** Returns whether so many rows, followed by a prompt, push the first one off the screen. */
   public boolean isNeededAfter(int rows, String prompt) {
     return rows + heightOf(prompt) > layout.window().rows();
@@ -32,8 +32,10 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
 
   public List<Line> lines() {
     List<String> risks = new ArrayList<>();
-    list("Access changes", change -> change.access().isPresent()).ifPresent(risks::add);
-    list("Loses current data", this::losesWork).ifPresent(risks::add);
+    risks.add(changes("Access changes", change -> change.access().isPresent()));
+    risks.add(changes("Loses current data", this::losesWork));
+    risks.add(conflicts());
+    risks.removeIf(String::isEmpty);
 
     List<Line> lines = new ArrayList<>(List.of(Line.EMPTY));
     lines.addAll(Line.wrap("", target() + " " + downtime(), Colour.BOLD, layout));
@@ -43,11 +45,22 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
 
   private String target() {
     PlanReport.Cluster cluster = report.cluster();
-    return "In short: this changes %s (%s), using the snapshot of %s."
+    return "In short: this changes %s (%s), %s."
         .formatted(
             SafeText.word(report.clusterName().orElse(cluster.name())),
             Printable.line(cluster.address()),
-            Times.withAge(report.snapshots().getFirst().takenAt(), now));
+            source());
+  }
+
+  private String source() {
+    List<PlanReport.Snapshot> snapshots = report.snapshots();
+    Instant first = snapshots.getFirst().takenAt();
+    if (report.operation() == PlanReport.Operation.RECOVER) {
+      return "using the snapshot of " + Times.withAge(first, now);
+    }
+
+    String end = snapshots.size() == 1 ? "now" : Times.full(snapshots.getLast().takenAt());
+    return "reverting the period from %s to %s".formatted(Times.full(first), end);
   }
 
   private String downtime() {
@@ -64,18 +77,17 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
         || ShortenedPlanRisk.losesWork(change, report.window());
   }
 
-  private Optional<String> list(String label, Predicate<PlannedChange> isListed) {
-    List<PlannedChange> changes = report.plan().changes().stream().filter(isListed).toList();
-    if (changes.isEmpty()) {
-      return Optional.empty();
-    }
-    List<String> first =
-        changes.stream()
-            .limit(MAX_PATHS)
-            .map(change -> report.suggestions().path(change.path()))
-            .toList();
-    String more = changes.size() > MAX_PATHS ? ", ..." : "";
-    return Optional.of(
-        "%s (%d): %s%s".formatted(label, changes.size(), String.join(", ", first), more));
+  private String changes(String label, Predicate<PlannedChange> isListed) {
+    return list(label, report.plan().changes().stream().filter(isListed).map(PlannedChange::path));
+  }
+
+  private String conflicts() {
+    Stream<Skip> conflicts =
+        report.plan().skipped().stream().filter(skip -> skip.category() == Skip.Category.CONFLICT);
+    return list("Skips conflicts", conflicts.map(Skip::path));
+  }
+
+  private String list(String label, Stream<FullPath> paths) {
+    return FirstPaths.line(label, paths.map(report.suggestions()::path).toList());
   }
 }

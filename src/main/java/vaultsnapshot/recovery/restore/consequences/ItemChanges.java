@@ -12,11 +12,17 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  * @param deleted the number of deleted items, including the entries inside deleted mounts
  * @param insideMounts the number of entries inside added or deleted mounts, which {@code diff}
  *     doesn't count
+ * @param written the added and changed items, whose current data the restore takes away
  * @param unread the namespaces that have changed, but can't be compared because they have their own
  *     unseal keys
  */
 public record ItemChanges(
-    long added, long changed, long deleted, long insideMounts, List<String> unread) {
+    long added,
+    long changed,
+    long deleted,
+    long insideMounts,
+    List<Change> written,
+    List<String> unread) {
 
   /** Counts the changes in a diff from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {
@@ -28,6 +34,9 @@ public record ItemChanges(
             .filter(change -> !isLocked(change))
             .mapToLong(change -> change.entries().orElse(0L))
             .sum(),
+        diff.changes().stream()
+            .filter(change -> change.kind() != Change.Kind.DELETED && !isLocked(change))
+            .toList(),
         diff.changes().stream()
             .filter(ItemChanges::isLocked)
             .map(Change::path)

@@ -84,7 +84,7 @@ final class ShowCommandTest {
   void pagesAddUpToAllDetails() throws IOException {
     String paged = showOnTerminal("\n".repeat(50));
     assertThat(paged).contains("Enter for more");
-    assertThat(paged.replaceAll("Line \\d+ of \\d+. Enter for more, q to quit: ", ""))
+    assertThat(paged.replaceAll("(?s)Plan for \\S+, line .*?quit: ", ""))
         .endsWith(showOnTerminal("", "--all"));
   }
 

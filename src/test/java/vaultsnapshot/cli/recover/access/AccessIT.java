@@ -336,13 +336,16 @@ final class AccessIT {
         .containsSubsequence(
             "The restore makes these access changes",
             "identity/group/name/leavers: will be recreated; members +lea",
-            "Lost")
+            "Lost",
+            "Paths written since the snapshot",
+            "): secret/later")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",
             "identity/mfa/login-enforcement/lea: will be removed",
             "sys/policies/acl/no-secrets: will be removed; currently attached to 1 user")
-        .doesNotContain("secret/later", "\nLogin ");
+        .containsOnlyOnce("secret/later")
+        .doesNotContain("\nLogin ");
   }
 
   @Test

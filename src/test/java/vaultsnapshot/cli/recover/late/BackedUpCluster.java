@@ -35,12 +35,11 @@ import vaultsnapshot.support.servers.Terminal;
 final class BackedUpCluster implements AutoCloseable {
   private static final int COLUMNS = 100;
   private static final Pattern QUESTION =
-      Pattern.compile("(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\(y/n\\):|\\[q]uit:|one\\s+path\\):) \\z");
+      Pattern.compile(
+          "(\\[y/N]|\\(127\\.0\\.0\\.1\\):|\\(y/n\\):|\\[q]uit:|one\\s+path\\):|to\\s+quit:|or\\s+clone:|by\\s+spaces:|json]:) \\z");
   private static final Pattern KEY = Pattern.compile("key (\\d) of \\d \\(hidden\\): \\z");
 
-  /** Autopilot runs as in production. Otherwise a pause on Vault shows an extra warning. */
-  final OperatedCluster vault =
-      new OperatedCluster(LocalCluster.startWithAutopilot(Product.chosen(), 1));
+  final OperatedCluster vault;
 
   private final Map<String, String> variables = new HashMap<>(Buckets.newBucket("production"));
   private final Instant now = Instant.now().truncatedTo(ChronoUnit.MINUTES);
@@ -51,6 +50,12 @@ final class BackedUpCluster implements AutoCloseable {
    * @param hours the number of backups that {@link #backUpUntil} will store
    */
   BackedUpCluster(int hours) throws IOException {
+    // Autopilot runs as in production. Otherwise a pause on Vault shows an extra warning.
+    this(hours, LocalCluster.startWithAutopilot(Product.chosen(), 1));
+  }
+
+  BackedUpCluster(int hours, LocalCluster server) throws IOException {
+    vault = new OperatedCluster(server);
     hoursAgo = hours;
     variables.putAll(LocalAws.shared().environment());
     variables.putAll(vault.variables());

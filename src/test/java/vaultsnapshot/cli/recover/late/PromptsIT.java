@@ -1,39 +1,37 @@
 package vaultsnapshot.cli.recover.late;
 
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.cli.recover.late.SmallTerminal.packed;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 
 /**
  * Checks what a terminal of 24 rows still shows at each prompt, after the rest has scrolled off.
  */
 final class PromptsIT {
-  private static final int ROWS = 24;
   private static final int HOURS = 40 * 24;
   private static final String ADDRESS = "https://127.0.0.1:";
   private static final String ROLE = "auth/approle/role/web";
   private static final String GROUP = "identity/group/name/ops";
 
   @AutoClose private static BackedUpCluster cluster;
-
-  private int columns;
-  private String term = "";
-  private String variables = "";
 
   /** The backups stopped 40 days ago. */
   @BeforeAll
@@ -60,63 +58,145 @@ final class PromptsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"80, xterm", "60, xterm", "80, dumb"})
-  void eachPromptShowsWhatItIsAbout(int columns, String term) throws Exception {
-    this.columns = columns;
-    this.term = term;
+  @EnumSource
+  void eachPromptShowsWhatItIsAbout(SmallTerminal terminal) throws Exception {
     String date = cluster.time(HOURS).atOffset(ZoneOffset.UTC).toLocalDate().toString();
 
-    List<String> search = screensOf("recover kv/absent", "n");
+    List<String> search = terminal.screensOf(cluster, "vault-snapshot recover kv/absent", "n");
     assertThat(search).hasSize(3);
     assertThat(search.subList(0, 2)).allSatisfy(this::namesSnapshot);
     assertThat(search.getLast()).contains(packed(date, "40 days ago", "Search"));
 
-    // The plan, the first page of its details, and the menu after leaving them.
-    List<String> recover = screensOf("recover kv/ sys/policies/acl/web --overwrite", "d", "q", "q");
-    assertThat(recover).hasSize(5);
-    assertThat(recover.get(3)).contains(packed(ADDRESS, date));
-    assertThat(List.of(recover.get(2), recover.get(4)))
+    // Each choice has its own prompt, after which the menu returns.
+    String saved = terminal + ".json";
+    List<String> recover =
+        terminal.screensOf(
+            cluster,
+            "vault-snapshot recover kv/ sys/policies/acl/web --overwrite",
+            "d",
+            "q",
+            "s",
+            saved,
+            "e",
+            "kv/5",
+            "q");
+    assertThat(recover).hasSize(9);
+    assertThat(recover.subList(2, 9)).allSatisfy(screen -> assertThat(screen).contains(ADDRESS));
+    assertThat(List.of(recover.get(2), recover.get(4), recover.get(6)))
         .allSatisfy(screen ->
             assertThat(screen)
                 .contains(packed(ADDRESS, date, "No downtime", "Apply?"))
                 .contains(packed("Access changes (1): sys/policies/acl/web", "(6): kv/0, kv/1")));
 
-    List<String> undo = screensOf("undo newest --exact", "q");
+    assertThat(terminal.screensOf(cluster, "vault-snapshot show " + saved))
+        .allSatisfy(screen -> assertThat(screen).contains(ADDRESS));
+
+    List<String> undo = terminal.screensOf(cluster, "vault-snapshot undo newest --exact", "q");
     assertThat(undo).hasSize(3).allSatisfy(screen -> assertThat(screen).contains(ADDRESS));
     assertThat(undo.getLast())
-        .contains(packed(date, "Downtime: about", "Access changes (3)", ROLE, "(6): kv/0"));
+        .contains(
+            packed(date, "UTC to now", "Downtime: about", "Access changes (3)", ROLE, "(6): kv/0"));
 
-    List<String> restore = screensOf("restore newest", "wrong");
+    List<String> restore = terminal.screensOf(cluster, "vault-snapshot restore newest", "wrong");
     assertThat(restore).hasSize(3);
-    assertThat(restore.getLast()).contains(packed(ADDRESS, "40 days ago", "Lost"));
+    assertThat(restore.getLast())
+        .contains(packed(ADDRESS, "40 days ago"))
+        .containsIgnoringCase("downtime")
+        .contains(packed(ROLE, GROUP, "since the snapshot (7): kv/0, kv/1, kv/2, ..."));
   }
 
   @ParameterizedTest
-  @CsvSource({"80, xterm", "60, xterm", "80, dumb"})
-  void sideQuestionsShowWhatTheyAreAbout(int columns, String term) throws Exception {
-    this.columns = columns;
-    this.term = term;
+  @EnumSource
+  void sideQuestionsShowWhatTheyAreAbout(SmallTerminal terminal) throws Exception {
 
-    assertThat(screensOf("undo", "q").getLast())
+    assertThat(terminal.screensOf(cluster, "vault-snapshot undo", "q").getLast())
         .contains(packed(cluster.time(HOURS).toString(), "Plan an undo"));
 
-    String pauseOffer = screensOf("recover " + GROUP, "n", "q").get(2);
+    String pauseOffer =
+        terminal.screensOf(cluster, "vault-snapshot recover " + GROUP, "n", "q").get(2);
     assertThat(pauseOffer).contains(packed("Plan with a pause?"));
     namesSnapshot(pauseOffer);
 
     // Nobody can create the backup's directory in a file.
-    variables = "XDG_STATE_HOME=$VAULT_CACERT";
-    assertThat(screensOf("recover kv/ sys/policies/acl/web --overwrite", "y", "n").getLast())
+    assertThat(
+            terminal
+                .screensOf(
+                    cluster,
+                    "XDG_STATE_HOME=$VAULT_CACERT vault-snapshot recover kv/ sys/policies/acl/web --overwrite",
+                    "y",
+                    "n")
+                .getLast())
         .contains(packed(ADDRESS, "Apply without a backup?"));
-    variables = "";
-
-    Files.copy(SampleSamConfig.FILE, cluster.vault.file("samconfig.toml"), REPLACE_EXISTING);
-    assertThat(screensOf("setup --cluster-name production --email ops@example.com", "n").getLast())
-        .contains(packed(ADDRESS, "Apply these changes?"));
-    Files.delete(cluster.vault.file("samconfig.toml"));
 
     cluster.vault.leavePause();
-    assertThat(screensOf("end-pause", "y").getLast()).contains(packed(ADDRESS, "End the pause?"));
+    assertThat(terminal.screensOf(cluster, "vault-snapshot end-pause", "y").getLast())
+        .contains(packed(ADDRESS, "End the pause?"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void setupNamesTheClusterInEachQuestion(SmallTerminal terminal) throws Exception {
+    Files.writeString(
+        cluster.vault.file("other-account.toml"),
+        "[default.deploy.parameters]\nrole_arn = 'arn:aws:iam::111122223333:role/cfn'\n");
+    // Under another name, the node's own address is one that setup can offer.
+    String address = cluster.vault.cluster().vaultAddress().replace("127.0.0.1", "localhost");
+    String command =
+        "VAULT_ADDR=%s VAULT_HEADERS='{\"X-Team\":\"ops\"}' vault-snapshot setup --cluster-name north --email ops@example.com --config-file other-account.toml"
+            .formatted(address);
+
+    List<String> screens = terminal.screensOf(cluster, command, "y", "y", "n", "n");
+
+    assertThat(screens).hasSize(4);
+    assertThat(screens.get(0)).contains(packed("north in your current AWS account?"));
+    assertThat(screens.get(1)).contains(packed("node addresses of north"));
+    assertThat(screens.get(2)).contains(packed("X-Team", "secret of north?"));
+    assertThat(screens.get(3))
+        .contains(packed(address, "No downtime", "(3): sys/policies/acl/snapshot", "Apply"));
+  }
+
+  /** With AWS KMS, no key prompt has named the snapshot or the cluster before these questions. */
+  @Test
+  @Tag("vault")
+  void questionsWithAutoUnsealShowWhatTheyAreAbout() throws Exception {
+    try (BackedUpCluster own =
+            new BackedUpCluster(1, LocalCluster.start(Product.VAULT, 1, "prompts-own"));
+        OperatedCluster other =
+            new OperatedCluster(LocalCluster.start(Product.VAULT, 1, "prompts-other"))) {
+      own.vault.enable("secret", "kv2");
+      own.put("app", "right");
+      own.backUpUntil(1);
+      String foreign = other.snapshot();
+      Buckets.put(own.variables(), own.key(0), Path.of(foreign));
+      String address = own.vault.cluster().vaultAddress();
+
+      for (SmallTerminal terminal : SmallTerminal.values()) {
+        assertThat(
+                terminal
+                    .screensOf(own, "vault-snapshot recover secret/data/app --snapshot 1h", "n")
+                    .getFirst())
+            .contains(packed(own.key(1), "Continue with secret/app?"));
+        assertThat(terminal.screensOf(own, "vault-snapshot recover secret/app", "n").getFirst())
+            .contains(packed(own.key(0), "Use this snapshot?"));
+
+        List<String> restore =
+            terminal.screensOf(own, "vault-snapshot restore newest", "y", "y", "wrong");
+        assertThat(restore.get(0)).contains(packed(own.key(0), "Use this snapshot?"));
+        assertThat(restore.get(1)).contains(packed(own.key(0), address, "still running?"));
+        assertThat(restore.get(2))
+            .contains(packed(address, "All data"))
+            .containsIgnoringCase("downtime");
+      }
+
+      output(own.script("restore --move --no-backup --confirm 127.0.0.1 " + foreign), 0);
+      for (SmallTerminal terminal : SmallTerminal.values()) {
+        assertThat(
+                terminal
+                    .screensOf(own, "vault-snapshot restore --dry-run " + foreign, "same")
+                    .getFirst())
+            .contains(packed(foreign, address, "same or clone"));
+      }
+    }
   }
 
   /** KV v2 dates its versions, so this needs a backup that isn't backdated. */
@@ -131,11 +211,11 @@ final class PromptsIT {
       Thread.sleep(1_100);
       recent.put("app", "wrong");
 
-      for (var terminal :
-          List.of(Map.entry(80, "xterm"), Map.entry(60, "xterm"), Map.entry(80, "dumb"))) {
-        columns = terminal.getKey();
-        term = terminal.getValue();
-        assertThat(screensOf(recent, "recover secret/app", "n", "q").getFirst())
+      for (SmallTerminal terminal : SmallTerminal.values()) {
+        assertThat(
+                terminal
+                    .screensOf(recent, "vault-snapshot recover secret/app", "n", "q")
+                    .getFirst())
             .contains(packed(ADDRESS, "No downtime", "roll back to this version"));
       }
     }
@@ -143,35 +223,5 @@ final class PromptsIT {
 
   private void namesSnapshot(String screen) {
     assertThat(screen).contains(packed("Keys for s3://", cluster.key(HOURS) + ", taken"));
-  }
-
-  /**
-   * Returns what is visible at each prompt, without whitespace, so that wrapping doesn't matter.
-   */
-  private List<String> screensOf(String command, String... answers) throws Exception {
-    return screensOf(cluster, command, answers);
-  }
-
-  private List<String> screensOf(BackedUpCluster target, String command, String... answers)
-      throws Exception {
-    List<String> screens = new ArrayList<>();
-    target.type(
-        "stty cols %d rows %d; TERM=%s %s vault-snapshot %s"
-            .formatted(columns, ROWS, term, variables, command),
-        output -> screens.add(packed(lastRows(output))[0]),
-        answers);
-    return screens;
-  }
-
-  private String lastRows(String output) {
-    List<String> rows = new ArrayList<>();
-    for (String line : output.lines().toList()) {
-      rows.addAll(List.of(line.split("(?<=\\G.{%d})(?=.)".formatted(columns), -1)));
-    }
-    return String.join("\n", rows.subList(Math.max(0, rows.size() - ROWS), rows.size()));
-  }
-
-  private static String[] packed(String... texts) {
-    return List.of(texts).stream().map(text -> text.replaceAll("\\s", "")).toArray(String[]::new);
   }
 }

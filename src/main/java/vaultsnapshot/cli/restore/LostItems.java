@@ -1,0 +1,68 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.text.FirstPaths;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
+import vaultsnapshot.recovery.restore.consequences.ItemChanges;
+
+/** Describes the changes since a snapshot, which a restore reverts. */
+record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
+
+  /** Returns the counts, followed by the {@link #summary}. */
+  String inPlan() {
+    long all = items.added() + items.changed() + items.deleted();
+    if (all == 0) {
+      return "No items have changed since the snapshot.\n" + summary();
+    }
+
+    String counts =
+        "Changes to %s since the snapshot: %d added, %d changed, %d deleted. To review them, run 'vault-snapshot diff' with this snapshot.\n"
+            .formatted(Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
+    if (items.insideMounts() > 0) {
+      counts +=
+          "This total includes %s inside added or deleted mounts, so 'diff' will show a lower total.\n"
+              .formatted(Amounts.count(items.insideMounts(), "item"));
+    }
+    return counts + summary();
+  }
+
+  /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
+  String summary() {
+    String paths = FirstPaths.line("Paths written since the snapshot", paths());
+    if (items.unread().isEmpty()) {
+      return paths;
+    }
+
+    String unread =
+        "The CLI couldn't read these namespaces. Any changes in them will also be lost: "
+            + Printable.line(String.join(", ", items.unread()));
+    return (paths + "\n" + unread).strip();
+  }
+
+  /** The largest mounts come first. Access changes come last, because they have their own row. */
+  private List<String> paths() {
+    Set<String> accessPaths =
+        access.stream().map(row -> row.path().text()).collect(Collectors.toSet());
+    Comparator<Change> order =
+        Comparator.comparingLong(LostItems::entriesOf)
+            .reversed()
+            .thenComparing(change -> accessPaths.contains(change.path()));
+    return items.written().stream().sorted(order).map(LostItems::describe).toList();
+  }
+
+  private static String describe(Change change) {
+    String path = Printable.shellWord(change.path());
+    long entries = entriesOf(change);
+    return entries == 0 ? path : path + " with " + Amounts.count(entries, "item");
+  }
+
+  private static long entriesOf(Change change) {
+    return change.entries().orElse(0L);
+  }
+}
