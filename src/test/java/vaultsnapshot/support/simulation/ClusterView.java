@@ -24,6 +24,7 @@ public final class ClusterView {
 
   private final BaoApi api;
   private final Map<String, Thing> things = new TreeMap<>();
+  private final Map<String, String> kvVersions = new HashMap<>();
   private final Map<String, String> enginesByPath = new HashMap<>();
   private final Map<String, String> enginesByAccessor = new HashMap<>();
 
@@ -38,6 +39,21 @@ public final class ClusterView {
     view.readSystem();
     view.readIdentities();
     return view.things;
+  }
+
+  /**
+   * Returns each KV v2 secret's version by its ID. A view has no versions, because a recovered
+   * value gets a new one.
+   */
+  public static Map<String, String> kvVersions(BaoApi api) {
+    ClusterView view = new ClusterView(api);
+    mounts(api)
+        .forEach((path, mount) -> {
+          if (typeOf(mount).equals("kv2")) {
+            view.readEngine(path, mount);
+          }
+        });
+    return view.kvVersions;
   }
 
   /** Returns the path of the mount that each quota limits. */
@@ -124,6 +140,7 @@ public final class ClusterView {
 
   private void readVersionedSecret(String engine, String path, String name) {
     JsonObject metadata = read(path + "metadata/" + name);
+    kvVersions.put(engine + name, text(metadata, "current_version"));
     BaoAnswer data = api.call("GET", path + "data/" + name, Optional.empty());
     add(
         Kind.SECRET,

@@ -20,6 +20,8 @@ import vaultsnapshot.support.simulation.Thing.Kind;
  * @param to after the accident
  * @param now after the later work
  * @param after after the run
+ * @param rewritten the IDs of the KV v2 secrets that later work has written, even with the same
+ *     value
  * @param path the value of {@code --path}, or an empty text
  * @param excluded the value of {@code --exclude}, or an empty text
  */
@@ -28,6 +30,7 @@ public record Judge(
     Map<String, Thing> to,
     Map<String, Thing> now,
     Map<String, Thing> after,
+    Set<String> rewritten,
     String path,
     String excluded) {
 
@@ -50,7 +53,8 @@ public record Judge(
                       || Thing.isCopy(old.id(), other, from, after)))
           .forEach(copy -> copies.put(old.id(), copy));
     }
-    return new Judge(withIds(from, copies), withIds(to, copies), now, after, path, excluded);
+    return new Judge(
+        withIds(from, copies), withIds(to, copies), now, after, rewritten, path, excluded);
   }
 
   private static Map<String, Thing> withIds(Map<String, Thing> view, Map<String, String> ids) {
@@ -89,7 +93,8 @@ public record Judge(
     named.stream()
         // The judge doesn't read the keys of CAs, which ones are the default, and KV's settings.
         .filter(each ->
-            !leftPaths.contains(each) && !each.matches(".*/config/(issuers|keys)|secret/config"))
+            !leftPaths.contains(each)
+                && !each.matches(".*/config/(issuers|keys)|(secret|moved)/config"))
         .forEach(each -> faults.add("named without a reason: " + each));
     if (exitCode != (named.isEmpty() ? 0 : 3)) {
       faults.add("exit code %d, and these are named: %s".formatted(exitCode, named));
@@ -328,6 +333,7 @@ public record Judge(
     if (thing.kind() == Kind.QUOTA) {
       // An engine can have only one.
       return hasLostItsOwnerLater(thing)
+          || mayHaveOutdatedPath(thing)
           || after.values().stream()
               .anyMatch(other ->
                   other.kind() == Kind.QUOTA
@@ -339,6 +345,12 @@ public record Judge(
             .flatMap(view -> view.values().stream())
             .filter(other -> !other.id().equals(id) && isInPlaceOf(other, thing))
             .anyMatch(other -> to.containsKey(id) || !isUntouchedSuccessor(other.id()));
+  }
+
+  /** If its mount moved before the first snapshot, that snapshot doesn't show what it limited. */
+  private boolean mayHaveOutdatedPath(Thing quota) {
+    Thing mount = from.get(quota.needs().getFirst());
+    return mount != null && mount.path().endsWith("moved/");
   }
 
   private static boolean isInPlaceOf(Thing other, Thing thing) {
@@ -356,7 +368,8 @@ public record Judge(
             .map(this::first)
             .filter(item -> item.needs().contains(engine) && !item.isLink())
             .filter(item -> item.kind() != Kind.TUNING && item.kind() != Kind.QUOTA)
-            .anyMatch(item -> !isSame(to.get(item.id()), now.get(item.id())));
+            .anyMatch(item ->
+                rewritten.contains(item.id()) || !isSame(to.get(item.id()), now.get(item.id())));
   }
 
   private static String lastPart(Thing thing) {

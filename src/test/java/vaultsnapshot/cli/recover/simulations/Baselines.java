@@ -15,6 +15,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.servers.StateHome;
 
@@ -56,10 +57,27 @@ final class Baselines {
     }
     String snapshot = vault.snapshot();
     Result result = command.get();
-    if (progressOf(result) != Progress.COMPLETE) {
+    if (progressOf(result) != Progress.COMPLETE && !keepsEditedMount(result)) {
       incomplete.add(new Attempt(snapshot, token, arguments, result));
     }
     return result;
+  }
+
+  /**
+   * Builds before 0.11 complete such a run, but only by moving later work aside. The simulation's
+   * judge checks that the conflict is real.
+   */
+  private static boolean keepsEditedMount(Result result) {
+    if (progressOf(result) != Progress.ONLY_CONFLICTS_LEFT) {
+      return false;
+    }
+
+    JsonPlan plan = JsonPlan.parse(result.out());
+    return plan.skipped(Skip.Category.CONFLICT).stream()
+        .flatMap(path -> plan.notes(path).stream())
+        .anyMatch(note ->
+            note.is(MergeSkipReason.NEW_MOUNT_EDITED)
+                || note.is(MergeSkipReason.NEW_KV_MOUNT_EDITED));
   }
 
   /** Replaces the cluster's data, so call it at the end of the round. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
@@ -42,6 +43,7 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
             withoutKeptLinks(after, revert),
             withoutKeptLinks(later, revert),
             withoutKeptLinks(ClusterView.read(vault.admin()), revert),
+            Set.of(),
             "",
             "");
     List<String> faults = judge.withCopies().findFaults(result.exitCode(), revert);

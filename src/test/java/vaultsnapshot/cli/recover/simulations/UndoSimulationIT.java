@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,7 +60,7 @@ final class UndoSimulationIT {
     INTERRUPTED
   }
 
-  private record Moment(Map<String, Thing> view, String snapshot) {}
+  private record Moment(Map<String, Thing> view, Map<String, String> kvVersions, String snapshot) {}
 
   private record Incident(Moment from, Moment to) {}
 
@@ -116,7 +117,13 @@ final class UndoSimulationIT {
   private Moment now() {
     Map<String, Thing> view = ClusterView.read(vault.admin());
     clients.encrypt(view);
-    return new Moment(view, vault.snapshot());
+    return new Moment(view, ClusterView.kvVersions(vault.admin()), vault.snapshot());
+  }
+
+  private Set<String> secretsWrittenSince(Moment moment) {
+    Map<String, String> versions = ClusterView.kvVersions(vault.admin());
+    versions.entrySet().removeAll(moment.kvVersions().entrySet());
+    return versions.keySet();
   }
 
   /** Plays an incident, and the work after it. */
@@ -179,6 +186,7 @@ final class UndoSimulationIT {
     work.note("undo " + String.join(" ", arguments));
     Map<String, Thing> now = ClusterView.read(vault.admin());
     Gains gains = new Gains(vault.admin(), now, work.secretIds());
+    Set<String> rewritten = secretsWrittenSince(incident.to());
     String earlierPlan = before.apply(arguments);
     List<String> command = Stream.concat(Stream.of("undo"), Stream.of(arguments)).toList();
     Supplier<Result> undo = () -> vault.undo(operator.cli(), arguments);
@@ -207,6 +215,7 @@ final class UndoSimulationIT {
             to,
             now,
             after,
+            rewritten,
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
     JsonPlan run = JsonPlan.parse(first.out());
