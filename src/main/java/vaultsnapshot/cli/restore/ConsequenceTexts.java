@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.Lease;
  * @param listAll whether to show the ID of each lease
  */
 record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
+  private static final int MIN_RISKS_SHOWN = 5;
 
   /**
    * Returns the plan's rows about lost keys, reverted passwords, and affected tokens and leases.
@@ -36,7 +37,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     Rotations rotations = consequences.rotations();
     return row(
             "Keys",
-            list(
+            listRisks(
                 "These keys will be lost. Data encrypted with them can't be decrypted, and"
                     + " any Vault that uses them for auto-unseal will stay sealed after its next"
                     + " restart:",
@@ -79,21 +80,28 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   String access() {
     return row(
         "Access",
-        list(
+        listRisks(
             "The restore makes these access changes. Check who regains access:",
             sortedAccess().map(this::describe).toList()));
   }
 
-  /** Returns a row each for the first access changes and lost keys, to repeat before the prompt. */
-  String recap() {
+  /**
+   * Returns a line for each risk, to repeat before the prompt. It is empty if that risk is absent.
+   */
+  List<String> recap() {
     List<String> access =
         sortedAccess().map(change -> Printable.shellWord(change.path().text())).toList();
     List<String> keys =
         consequences.rotations().keys().stream()
             .map(key -> Printable.shellWord(key.path()))
             .toList();
-    return row("Access", FirstPaths.line("Changes", access))
-        + row("Keys", FirstPaths.line("Lost keys or key versions", keys));
+    List<String> passwords =
+        consequences.rotations().passwords().stream().map(Printable::shellWord).toList();
+    return List.of(
+        FirstPaths.line("Access changes", access),
+        revoked().isEmpty() ? "" : "Makes revoked tokens valid again.",
+        FirstPaths.line("Loses keys or key versions", keys),
+        FirstPaths.line("Reverts rotated passwords", passwords));
   }
 
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
@@ -184,6 +192,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
    * string if there are no members.
    */
   String list(String meaning, List<String> members) {
+    return list(meaning, members, folding);
+  }
+
+  private static String list(String meaning, List<String> members, Folding folding) {
     return members.isEmpty()
         ? ""
         : meaning
@@ -191,6 +203,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
                 .map(member -> "\n  " + printable(folding.cut(member)))
                 .collect(Collectors.joining())
             + "\n";
+  }
+
+  /** Lists the first few members even if the plan then scrolls. */
+  private String listRisks(String meaning, List<String> members) {
+    return list(meaning, members, new Folding(Math.max(folding.limit(), MIN_RISKS_SHOWN)));
   }
 
   /** Escapes a line for the terminal, and keeps its two-space indentation if it has one. */

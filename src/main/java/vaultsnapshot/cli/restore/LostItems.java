@@ -34,7 +34,7 @@ record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
 
   /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
   String summary() {
-    String paths = FirstPaths.line("Paths written since the snapshot", paths());
+    String paths = FirstPaths.line("Later writes to these paths", paths());
     if (items.unread().isEmpty()) {
       return paths;
     }

@@ -80,13 +80,17 @@ final class RestoreTexts {
         takenAt
             .map(time -> "the snapshot of " + Times.withAge(time, Instant.now()))
             .orElseGet(() -> Printable.line(snapshot.location()));
-    return "In short: this replaces all data of %s with %s. Expect downtime.\n"
-            .formatted(plan.target().address(), source)
-        + plan.impact()
-            .consequences()
-            .map(found -> new ConsequenceTexts(found, false, Folding.NONE).recap())
-            .orElse("")
-        + row("Lost", lost(plan, LostItems::summary));
+
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "In short: this replaces all data of %s with %s. Expect downtime."
+            .formatted(plan.target().address(), source));
+    plan.impact()
+        .consequences()
+        .ifPresent(found -> lines.addAll(new ConsequenceTexts(found, false, Folding.NONE).recap()));
+    lines.add(row("Lost", lost(plan, LostItems::summary)));
+    lines.removeIf(String::isEmpty);
+    return String.join("\n", lines);
   }
 
   /** Returns the rows that say which snapshot goes into which cluster. */

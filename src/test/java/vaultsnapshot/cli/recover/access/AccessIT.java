@@ -337,7 +337,7 @@ final class AccessIT {
             "The restore makes these access changes",
             "identity/group/name/leavers: will be recreated; members +lea",
             "Lost",
-            "Paths written since the snapshot",
+            "Later writes to these paths",
             "): secret/later")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",

@@ -102,7 +102,7 @@ final class PromptsIT {
     assertThat(restore.getLast())
         .contains(packed(ADDRESS, "40 days ago"))
         .containsIgnoringCase("downtime")
-        .contains(packed(ROLE, GROUP, "since the snapshot (7): kv/0, kv/1, kv/2, ..."));
+        .contains(packed(ROLE, GROUP, "to these paths (7): kv/0, kv/1, kv/2, ..."));
   }
 
   @ParameterizedTest
@@ -196,6 +196,33 @@ final class PromptsIT {
                     .getFirst())
             .contains(packed(foreign, address, "same or clone"));
       }
+    }
+  }
+
+  @Test
+  void restoreAfterMuchWorkShowsItsRisks() throws Exception {
+    try (BackedUpCluster busy = new BackedUpCluster(1)) {
+      OperatedCluster vault = busy.vault;
+      vault.enable("transit", "transit");
+      String token = vault.logInWithPolicy("default");
+      busy.backUpUntil(1);
+      vault.write("auth/token/revoke", "{'token':'%s'}", token);
+      vault.logInWithPolicy("default");
+      vault.enable("team", "kv1");
+      for (int i = 10; i < 30; i++) {
+        vault.write("team/" + i, "{'a':'b'}");
+        vault.write("transit/keys/k" + i, "{}");
+        vault.write("sys/policies/acl/p" + i, "{'policy':'# new'}");
+      }
+
+      assertThat(busy.type("stty cols 80; vault-snapshot restore newest", "wrong"))
+          .contains("sys/policies/acl/p14", "transit/keys/k14");
+      assertThat(
+              SmallTerminal.NARROW
+                  .screensOf(busy, "vault-snapshot restore newest", "wrong")
+                  .getLast())
+          .contains(packed(ADDRESS, "downtime", "Access changes (20): sys/policies/acl/p10"))
+          .contains(packed("revoked tokens", "(20): transit/keys/k10", "team/ with 20 items"));
     }
   }
 
