@@ -243,7 +243,8 @@ public final class IdentityMerge {
   }
 
   /**
-   * Returns whether an identity's settings, aliases or memberships have changed since the incident.
+   * Returns whether an identity's settings, aliases, MFA secrets or memberships have changed since
+   * the incident.
    */
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.to.get(id).orElseThrow();
@@ -252,12 +253,15 @@ public final class IdentityMerge {
     // edit of this entity or group.
     Set<String> linked = new HashSet<>(linkedIds(draft.to, after));
     linked.removeIf(other -> draft.now.get(other).isEmpty());
+    // Going back to the state after the incident would lose an MFA secret that was generated since.
+    boolean hasEnrolled = now.hasLostMfaSecretsIn(after);
     return !after
             .withMembers(List.of())
             .withParents(List.of())
             .compareWithLater(now.withMembers(List.of()).withParents(List.of()))
             .settings()
             .isEmpty()
+        || hasEnrolled
         || !linked.equals(linkedIds(draft.now, now));
   }
 

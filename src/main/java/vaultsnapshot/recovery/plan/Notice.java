@@ -58,6 +58,11 @@ public enum Notice implements Note.Code {
    */
   DIFFERENT_ENGINE,
   /**
+   * The requested items are compared and written at their mount's new path, which is the note's
+   * path.
+   */
+  FOLLOWS_MOVED_MOUNT,
+  /**
    * A KV engine's {@code delete_version_after} deletes versions sooner than in the snapshot, and
    * the plan doesn't revert it. The note's path is the engine's {@code config}.
    */

@@ -72,10 +72,13 @@ final class ReplacementsIT {
     assertThat(vault.read("apps/data/db").toString()).contains("later");
     assertThat(vault.read("apps/data/mail").toString()).contains("old");
 
+    String withLaterPassword = vault.snapshot();
     assertThat(output(vault.paste(advice.get(1), CONFIRM), 0))
         .contains("current items here: db, mail");
     assertThat(vault.read("apps/data/db").toString()).contains("old");
     assertThat(vault.read("apps-replaced/data/db").toString()).contains("later");
+    assertThat(output(vault.recover(withLaterPassword, "apps/db"), 0))
+        .contains("has moved to apps-replaced/");
   }
 
   @ParameterizedTest
@@ -218,6 +221,30 @@ final class ReplacementsIT {
         .containsPattern("aliases: -\\S*cy2[^+\n]*(;|\n)")
         .contains("groups: -goes")
         .doesNotContain("+stays");
+  }
+
+  @Test
+  void mfaEnrolmentOfARecreatedEntityIsLaterWork() {
+    String path = "identity/entity/name/erin";
+    String method =
+        vault.write("identity/mfa/method/totp", "{'issuer':'acme'}").get("method_id").getAsString();
+    vault.identity("entity", "erin", "{}");
+    String[] incident =
+        vault.around(() -> {
+          vault.delete(path);
+          vault.identity("entity", "erin", "{}");
+        });
+    String successor = id("erin");
+    vault.write(
+        "identity/mfa/method/totp/admin-generate",
+        "{'method_id':'%s','entity_id':'%s'}",
+        method,
+        successor);
+
+    JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 3);
+
+    assertThat(plan.codes(path)).contains(MergeSkipReason.SUCCESSOR_EDITED);
+    assertThat(id("erin")).isEqualTo(successor);
   }
 
   private static String id(String entity) {

@@ -74,6 +74,9 @@ public final class NoticeTexts {
       case ENABLES_ENGINE ->
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
+      case FOLLOWS_MOVED_MOUNT ->
+          "The mount has moved to %s since the snapshot. This plan only compares and writes the items there, so clients that read the old path don't get them."
+              .formatted(note.paths());
       case DIFFERENT_ENGINE ->
           note.suggest().isOtherCluster()
               ? "This plan writes the items to this cluster's own engine at %s."

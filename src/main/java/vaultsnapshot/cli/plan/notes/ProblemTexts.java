@@ -160,7 +160,7 @@ final class ProblemTexts {
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
               .formatted(note.paths(), note.includingOthers());
       case ID_IN_USE ->
-          "Recovery would change this item's ID back to the original, and break the references to it in %s. Recover them together in one command, or remove those references first."
+          "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first."
               .formatted(note.paths());
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());

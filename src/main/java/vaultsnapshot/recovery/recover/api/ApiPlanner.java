@@ -463,6 +463,13 @@ public final class ApiPlanner {
       action.run(pathOf(item), () -> item.comparer().compare(source.targetOf(item.name())));
     }
 
+    /** A request for the whole mount gets its own row about the move, and a copy has a target. */
+    private boolean followsMove() {
+      return !live.fullPath().equals(mount.pathText())
+          && !source.typedNames().contains("")
+          && selection.paths().stream().noneMatch(WantedPath::isCopy);
+    }
+
     private void noteMount() throws IOException, InterruptedException {
       FullPath mountPath = new FullPath(live.fullPath());
       boolean isItself = live.uuid().equals(mount.uuid()) && live.exists();
@@ -473,6 +480,9 @@ public final class ApiPlanner {
         notices.add(Notice.ENABLES_ENGINE.about(mountPath, missing.command()));
       } else if (mount.entry().hasUserData()) {
         coverage.addDestination(live);
+      }
+      if (isItself && followsMove()) {
+        drift.add(Notice.FOLLOWS_MOVED_MOUNT.about(mountPath));
       }
       boolean isSuccessor = live.exists() && !isItself && live.fullPath().equals(mount.pathText());
       if (isSuccessor) {
