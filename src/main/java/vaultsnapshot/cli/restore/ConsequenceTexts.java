@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
-import vaultsnapshot.cli.plan.text.FirstPaths;
+import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -98,10 +98,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     List<String> passwords =
         consequences.rotations().passwords().stream().map(Printable::shellWord).toList();
     return List.of(
-        FirstPaths.line("Access changes", access),
+        ShortPathList.line("Access changes", access),
         revoked().isEmpty() ? "" : "Makes revoked tokens valid again.",
-        FirstPaths.line("Loses keys or key versions", keys),
-        FirstPaths.line("Reverts rotated passwords", passwords));
+        ShortPathList.line("Loses keys or key versions", keys),
+        ShortPathList.line("Puts back old passwords that may no longer work", passwords));
   }
 
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.plan.text.FirstPaths;
+import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
@@ -34,7 +34,7 @@ record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
 
   /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
   String summary() {
-    String paths = FirstPaths.line("Later writes to these paths", paths());
+    String paths = ShortPathList.line("Later writes to these paths", paths());
     if (items.unread().isEmpty()) {
       return paths;
     }

@@ -88,7 +88,8 @@ final class RestoreTexts {
     plan.impact()
         .consequences()
         .ifPresent(found -> lines.addAll(new ConsequenceTexts(found, false, Folding.NONE).recap()));
-    lines.add(row("Lost", lost(plan, LostItems::summary)));
+    String lost = lost(plan, LostItems::summary);
+    lines.add(lost.isEmpty() ? "" : "Lost: " + lost);
     lines.removeIf(String::isEmpty);
     return String.join("\n", lines);
   }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
-import vaultsnapshot.cli.plan.text.FirstPaths;
+import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
@@ -111,7 +111,7 @@ public final class SetupCommand implements Callable<Integer> {
           && !plan.nodes().isEmpty()
           && yes.confirmsOptional(
               context,
-              "Add the node addresses of %s to VaultAddr? Answer no if Lambda can only reach a load balancer."
+              "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
                   .formatted(cluster))) {
         plan = plan.withNodes();
       }
@@ -293,7 +293,9 @@ public final class SetupCommand implements Callable<Integer> {
     String text =
         "In short: this sets up the backups of %s (%s). No downtime.\n%s"
             .formatted(
-                cluster, vault.addresses().getFirst(), FirstPaths.line("Creates in Vault", access));
+                cluster,
+                vault.addresses().getFirst(),
+                ShortPathList.line("Creates in Vault", access));
     return text.strip();
   }
 

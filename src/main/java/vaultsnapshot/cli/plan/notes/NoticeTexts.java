@@ -75,7 +75,7 @@ public final class NoticeTexts {
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case FOLLOWS_MOVED_MOUNT ->
-          "The mount has moved to %s since the snapshot. This plan only compares and writes the items there, so clients that read the old path don't get them."
+          "The mount has moved to %s since the snapshot. This plan uses that path, so clients that still read the old path won't get these items."
               .formatted(note.paths());
       case DIFFERENT_ENGINE ->
           note.suggest().isOtherCluster()

@@ -60,7 +60,7 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
     }
 
     String end = snapshots.size() == 1 ? "now" : Times.full(snapshots.getLast().takenAt());
-    return "reverting the period from %s to %s".formatted(Times.full(first), end);
+    return "undoing the changes from %s to %s".formatted(Times.full(first), end);
   }
 
   private String downtime() {
@@ -85,10 +85,10 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
   private String conflicts() {
     Stream<Skip> conflicts =
         report.plan().skipped().stream().filter(skip -> skip.category() == Skip.Category.CONFLICT);
-    return list("Skips conflicts", conflicts.map(Skip::path));
+    return list("Skips conflicts with later work", conflicts.map(Skip::path));
   }
 
   private String list(String label, Stream<FullPath> paths) {
-    return FirstPaths.line(label, paths.map(report.suggestions()::path).toList());
+    return ShortPathList.line(label, paths.map(report.suggestions()::path).toList());
   }
 }

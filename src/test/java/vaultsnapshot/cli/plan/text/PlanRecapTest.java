@@ -17,7 +17,7 @@ final class PlanRecapTest {
 
     assertThat(Line.join(recap.lines()))
         .contains("from 2026-12-24 13:23:00 UTC to 2026-12-24 14:23:00 UTC")
-        .endsWith("Skips conflicts (1): secret/app/db");
+        .endsWith("Skips conflicts with later work (1): secret/app/db");
   }
 
   @Test

@@ -3,10 +3,10 @@ package vaultsnapshot.cli.plan.text;
 import java.util.List;
 
 /** Summarizes any number of paths in a line that fits above a prompt. */
-public final class FirstPaths {
+public final class ShortPathList {
   private static final int MAX_PATHS = 3;
 
-  private FirstPaths() {}
+  private ShortPathList() {}
 
   /** Returns a line such as "Label (5): a, b, c, ...", or an empty string without paths. */
   public static String line(String label, List<String> printablePaths) {
