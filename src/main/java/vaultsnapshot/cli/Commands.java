@@ -46,9 +46,10 @@ import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.cli.terminal.HistoryChoice;
+import vaultsnapshot.cli.terminal.HistoryOption;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.TimelineCache;
 import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
@@ -128,7 +129,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     CommandContext hiding = (printsJson ? context.with(json.stream()) : context).hiding(secrets);
     CommandLine root = new Commands(hiding, json::fail).commandLine(arguments);
     int exitCode;
-    try (HistoryChoice _ = context.history()) {
+    try (TimelineCache _ = context.timeline()) {
       exitCode = root.execute(protectCommandOfOpen(root, arguments));
     }
     if (printsJson) {
@@ -261,7 +262,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
         command.addMixin("cluster", context.cluster());
       }
       String name = command.getCommandSpec().qualifiedName().split(" ", -1)[1];
-      if (HistoryChoice.COMMANDS.contains(name) || name.equals("inspect")) {
+      if (HistoryOption.COMMANDS.contains(name) || name.equals("inspect")) {
         command.addMixin("history", context.history());
       }
       command.addMixin("aws", aws);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.HistoryChoice;
+import vaultsnapshot.cli.terminal.HistoryOption;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -191,7 +191,7 @@ public record CommandRenderer(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
-            HistoryChoice.COMMANDS.contains(arguments.getFirst()) ? history : "",
+            HistoryOption.COMMANDS.contains(arguments.getFirst()) ? history : "",
             inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
   }
 

@@ -58,8 +58,8 @@ public final class ExternalHistory implements SnapshotHistory {
     HistoryAddress address = given.get();
     Timeline timeline =
         context
-            .history()
-            .timeline(() -> new Timeline(address, openFolder(context, address), progress(context)));
+            .timeline()
+            .get(() -> new Timeline(address, openFolder(context, address), progress(context)));
     return Optional.of(new ExternalHistory(context, address, timeline));
   }
 

@@ -26,17 +26,12 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
     int position = positionAt(until);
     HistoryFile chosen = history.timeline().get(position).orElseThrow();
     history.requireOneCluster(position);
-    history
-        .describeSkippedFolders()
-        .ifPresent(text -> context.history().printOnce(text, context::note));
+    history.describeSkippedFolders().ifPresent(context::noteOnce);
     reportSkipped(chosen, until, doubt);
     // The comparison of Raft indexes has read further snapshots, if there are any.
     if (history.timeline().known().stream().filter(HistoryFile::isSelectable).count() == 1) {
-      context
-          .history()
-          .printOnce(
-              "This history has only one snapshot. If your job overwrites it, the CLI can't search earlier versions.",
-              context::note);
+      context.noteOnce(
+          "This history has only one snapshot. If your job overwrites it, the CLI can't search earlier versions.");
     }
     return history.select(history.entryOf(chosen));
   }
@@ -92,10 +87,7 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
                   describe(unknown), chosen.time(), SafeText.word(history.locationOf(chosen))));
     }
     if (!skipped.isEmpty()) {
-      context
-          .history()
-          .printOnce(
-              "Warning: Skipped " + describe(unknown.isEmpty() ? skipped : unknown), context::warn);
+      context.warnOnce("Warning: Skipped " + describe(unknown.isEmpty() ? skipped : unknown));
     }
   }
 

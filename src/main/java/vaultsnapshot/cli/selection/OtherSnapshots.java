@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.HistoryChoice;
+import vaultsnapshot.cli.terminal.HistoryOption;
 import vaultsnapshot.core.catalog.BucketOverview;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.BucketException;
@@ -40,7 +40,7 @@ public final class OtherSnapshots {
 
   /** Prints the hint after a command has found nothing in the cluster's snapshots. */
   public static void hint(CommandContext context) throws InterruptedException {
-    find(context).ifPresent(text -> context.history().printOnce(text, context::note));
+    find(context).ifPresent(context::noteOnce);
   }
 
   /** Returns the hint for a command that has found nothing in the cluster's snapshots. */
@@ -99,16 +99,13 @@ public final class OtherSnapshots {
             .map(S3Object::key)
             .toList();
     if (!closer.isEmpty()) {
-      context
-          .history()
-          .printOnce(
-              "Warning: Using %s, but another tool stored %s in %s after it. To choose among all of them, run:%s"
-                  .formatted(
-                      selected.key(),
-                      Amounts.count(closer.size(), "snapshot"),
-                      prefixOf(store),
-                      commands(context, store, closer)),
-              context::warn);
+      context.warnOnce(
+          "Warning: Using %s, but another tool stored %s in %s after it. To choose among all of them, run:%s"
+              .formatted(
+                  selected.key(),
+                  Amounts.count(closer.size(), "snapshot"),
+                  prefixOf(store),
+                  commands(context, store, closer)));
     }
   }
 
@@ -170,11 +167,11 @@ public final class OtherSnapshots {
         words.add(typed.get(i));
       }
     }
-    boolean hasOption = !words.isEmpty() && HistoryChoice.COMMANDS.contains(words.getFirst());
+    boolean hasOption = !words.isEmpty() && HistoryOption.COMMANDS.contains(words.getFirst());
     if (!hasOption) {
       words = new ArrayList<>(List.of("list"));
     }
-    words.addAll(List.of(HistoryChoice.OPTION, folder.text()));
+    words.addAll(List.of(HistoryOption.OPTION, folder.text()));
 
     // With the option, no stack is searched, so pass on the profile and Region that led to this
     // bucket.

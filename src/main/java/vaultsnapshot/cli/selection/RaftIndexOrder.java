@@ -54,14 +54,11 @@ public record RaftIndexOrder(HistoryAddress address, List<String> drops) {
 
   public void warn(CommandContext context) {
     if (drops.size() == 1) {
-      context
-          .history()
-          .printOnce(
-              "Warning: %s. Either the cluster was rebuilt in between, or one of them comes from another cluster or has a wrong time."
-                  .formatted(drops.getFirst()),
-              context::warn);
+      context.warnOnce(
+          "Warning: %s. Either the cluster was rebuilt in between, or one of them comes from another cluster or has a wrong time."
+              .formatted(drops.getFirst()));
     } else if (drops.size() > 1) {
-      context.history().printOnce("Warning: " + describeSeveral() + " " + advice(), context::warn);
+      context.warnOnce("Warning: " + describeSeveral() + " " + advice());
     }
   }
 

@@ -38,7 +38,8 @@ public record CommandContext(
     boolean terminal,
     InstantSource clock,
     ClusterChoice cluster,
-    HistoryChoice history,
+    HistoryOption history,
+    TimelineCache timeline,
     Layout.Streams layouts,
     LoginToken loginToken,
     AwsProfileChoice aws,
@@ -78,7 +79,8 @@ public record CommandContext(
         terminal,
         clock,
         cluster,
-        new HistoryChoice(),
+        new HistoryOption(),
+        new TimelineCache(),
         Layout.Streams.PLAIN,
         new LoginToken(variables),
         new AwsProfileChoice(variables),
@@ -192,6 +194,20 @@ public record CommandContext(
     layouts.err().println(err, line, Layout.Colour.YELLOW);
   }
 
+  /** Prints a note unless the command already has, as when it selects two snapshots. */
+  public void noteOnce(String line) {
+    if (dialog.isFirstMention(line)) {
+      note(line);
+    }
+  }
+
+  /** Prints a warning unless the command already has. */
+  public void warnOnce(String line) {
+    if (dialog.isFirstMention(line)) {
+      warn(line);
+    }
+  }
+
   /** Prints an error message to standard error. */
   public void fail(String line) {
     prepareScreen();
@@ -255,6 +271,7 @@ public record CommandContext(
         clock,
         cluster,
         history,
+        timeline,
         layouts,
         loginToken,
         aws,
@@ -274,6 +291,7 @@ public record CommandContext(
         clock,
         cluster,
         history,
+        timeline,
         layouts,
         loginToken,
         aws,

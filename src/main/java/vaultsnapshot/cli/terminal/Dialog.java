@@ -10,6 +10,7 @@ public final class Dialog {
   private final List<String> sources = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
   private final Set<String> checkedKeys = new HashSet<>();
+  private final Set<String> mentioned = new HashSet<>();
   private Placement placement = Placement.COMPLETE;
   private List<String> arguments = List.of();
 
@@ -38,6 +39,10 @@ public final class Dialog {
     return checkedKeys.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
         : TextKind.CONSEQUENCE;
+  }
+
+  synchronized boolean isFirstMention(String line) {
+    return mentioned.add(line);
   }
 
   synchronized void addSource(String line) {

@@ -1,23 +1,18 @@
 package vaultsnapshot.cli.terminal;
 
-import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.history.HistoryAddress;
-import vaultsnapshot.recovery.history.Timeline;
 
 /**
- * The option {@code --history}, and what one command has read of that history. No variable sets it,
- * because a leftover export would select the snapshots of a job that has stopped.
+ * The option {@code --history}. No variable sets it, because a leftover export would select the
+ * snapshots of a job that has stopped.
  */
-public final class HistoryChoice implements AutoCloseable {
+public final class HistoryOption {
   public static final String OPTION = "--history";
 
   /** The commands that have the option, which are those that only read snapshots from storage. */
@@ -32,8 +27,6 @@ public final class HistoryChoice implements AutoCloseable {
 
   private Optional<HistoryAddress> address = Optional.empty();
   private List<String> arguments = List.of();
-  private Optional<Timeline> timeline = Optional.empty();
-  private final Set<String> printed = new HashSet<>();
 
   /**
    * Validates the option. Call this before the command runs.
@@ -70,31 +63,5 @@ public final class HistoryChoice implements AutoCloseable {
    */
   public String typedOption() {
     return address.map(given -> " " + OPTION + " " + Printable.shellWord(given.text())).orElse("");
-  }
-
-  /**
-   * Returns the history's timeline, which the whole command shares so that no file is probed twice.
-   */
-  public Timeline timeline(Task<Timeline> create) throws IOException, InterruptedException {
-    if (timeline.isEmpty()) {
-      timeline = Optional.of(create.run());
-    }
-    return timeline.get();
-  }
-
-  /**
-   * Prints a message about a history unless the command already has, as when it selects two
-   * snapshots.
-   */
-  public void printOnce(String message, Consumer<String> printer) {
-    if (printed.add(message)) {
-      printer.accept(message);
-    }
-  }
-
-  @Override
-  public void close() {
-    timeline.ifPresent(Timeline::close);
-    timeline = Optional.empty();
   }
 }
