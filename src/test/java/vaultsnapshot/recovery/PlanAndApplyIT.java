@@ -32,6 +32,7 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.UndoRun;
 import vaultsnapshot.support.servers.BaoApi;
@@ -104,7 +105,7 @@ final class PlanAndApplyIT {
     Path file = api.snapshot(folder.resolve(team + ".snap"));
     api.delete("sys/auth/" + team);
     api.delete("kv/" + team);
-    return connection.unseal(() -> Files.newInputStream(file));
+    return connection.unseal(new PackedArchive(() -> Files.newInputStream(file)));
   }
 
   private void assertRecovers(String team, PlannedRun<?> run) throws Exception {

@@ -17,6 +17,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -37,7 +38,7 @@ public final class LiveSnapshots {
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unseal(context, file::open, unsealer);
+    return unseal(context, new PackedArchive(file::open), unsealer);
   }
 
   /**
@@ -76,7 +77,8 @@ public final class LiveSnapshots {
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
+    return unsealer.unseal(
+        new SealedSnapshot(new PackedArchive(file::open)), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
   /**

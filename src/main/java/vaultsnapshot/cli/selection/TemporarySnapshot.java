@@ -17,6 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.Sha256;
@@ -246,7 +247,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     return new SealedSnapshot(this::openPass, source);
   }
 
-  private InputStream openPass() {
+  private ArchiveContent openPass() {
     if (counts || isProgressLineTaken.getAndSet(true)) {
       return content.open(_ -> {}, () -> {});
     }

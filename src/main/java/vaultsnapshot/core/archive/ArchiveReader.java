@@ -1,5 +1,6 @@
 package vaultsnapshot.core.archive;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ public final class ArchiveReader implements ArchiveContent {
   private final Instant time;
   private final MemberContent state;
   private final SealLayout seal = new SealLayout();
+  private Closeable ownedStream = () -> {};
   private long entries;
   private LastingData lasting = new LastingData(0, 0);
   private byte @Nullable [] sums;
@@ -41,6 +43,13 @@ public final class ArchiveReader implements ArchiveContent {
   public ArchiveReader(InputStream archive) throws IOException {
     this(new CompressedBytes(archive, (_, _) -> {}));
     state.skipHash();
+  }
+
+  /** Opens an archive without verifying checksums. Closing the reader closes the stream. */
+  public static ArchiveReader owning(InputStream archive) throws IOException {
+    ArchiveReader reader = new ArchiveReader(archive);
+    reader.ownedStream = archive;
+    return reader;
   }
 
   /**
@@ -186,7 +195,8 @@ public final class ArchiveReader implements ArchiveContent {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     content.close();
+    ownedStream.close();
   }
 }

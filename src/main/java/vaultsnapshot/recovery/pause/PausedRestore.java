@@ -36,6 +36,7 @@ import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /**
@@ -306,7 +307,8 @@ public final class PausedRestore {
         // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
           calls.add(() -> writeBackup(paused, options.backup()));
-          calls.add(() -> plan.merge().writeMerged(paused, merged, merged::open));
+          calls.add(
+              () -> plan.merge().writeMerged(paused, merged, new PackedArchive(merged::open)));
         });
         return new LateWriteCheck.Baseline(
             content.raftIndex(), Rotation.findAll(paused, plan.cluster().mounts()));

@@ -37,6 +37,7 @@ import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
@@ -232,7 +233,8 @@ public final class TemporaryServer implements AutoCloseable {
       empty = download.readAllBytes();
     }
     byte[] key = Base64.getDecoder().decode(keys.unsealKey().value());
-    return new SealedSnapshot(() -> new ByteArrayInputStream(empty)).unseal(List.of(key));
+    return new SealedSnapshot(new PackedArchive(() -> new ByteArrayInputStream(empty)))
+        .unseal(List.of(key));
   }
 
   public URI address() {

@@ -1,19 +1,17 @@
 package vaultsnapshot.recovery.snapshot;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.archive.ArchiveContent;
-import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** A view of an archive that skips the records whose storage keys match {@code isLeftOut}. */
 public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override
-  public InputStream open() throws IOException {
+  public ArchiveContent open() throws IOException {
     return new Pass(new EntryReader(whole.open()), isLeftOut);
   }
 
@@ -22,7 +20,7 @@ public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> is
     return whole.original();
   }
 
-  private static final class Pass extends BulkReadInputStream implements ArchiveContent {
+  private static final class Pass implements ArchiveContent {
     private final EntryReader reader;
     private final Predicate<String> isLeftOut;
 
@@ -64,12 +62,6 @@ public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> is
     @Override
     public byte[] readSealedSums() throws IOException {
       return reader.archive().readSealedSums();
-    }
-
-    @Override
-    public int read(byte[] buffer, int offset, int length) {
-      throw new UnsupportedOperationException(
-          "Internal error: vault-snapshot tried to read a filtered snapshot as raw bytes");
     }
 
     @Override

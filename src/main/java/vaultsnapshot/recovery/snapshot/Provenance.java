@@ -97,7 +97,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasClusterId)
   private static boolean hasSealedRootKey(OpenSnapshot cluster, OpenSnapshot snapshot)
       throws IOException {
     SealKeys claimed = snapshot.sealKeys();
-    Optional<byte[]> rootKeys = cluster.sealKeys().open(claimed.ofRootKey());
+    Optional<byte[]> rootKeys = cluster.sealKeys().decryptWithOwnKey(claimed.ofRootKey());
     if (rootKeys.isEmpty()) {
       return false;
     }

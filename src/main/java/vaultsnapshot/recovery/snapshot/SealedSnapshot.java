@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot;
 
 import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.EntryOrderCheck;
 import vaultsnapshot.core.archive.SealEntries;
@@ -145,7 +145,7 @@ public final class SealedSnapshot {
   @FunctionalInterface
   public interface Archive {
     /** Opens the archive at its beginning, for an {@link EntryReader}, which closes it. */
-    InputStream open() throws IOException;
+    ArchiveContent open() throws IOException;
 
     /** Returns the unfiltered archive, as the server wrote it. */
     default Archive original() {

@@ -58,7 +58,10 @@ public final class SpareKeyMaker implements AutoCloseable {
               + " try again. Otherwise, the snapshot has been tampered with.");
     }
     recoveryKey =
-        snapshot.sealKeys().decrypt(storedRecoveryKey).orElseThrow(SealedChecksums::changed);
+        snapshot
+            .sealKeys()
+            .decryptWithAnyKey(storedRecoveryKey)
+            .orElseThrow(SealedChecksums::changed);
   }
 
   /** Fails unless the cluster unseals with AWS KMS. */

@@ -32,12 +32,15 @@ public final class UnknownContent {
    * unpacked.
    */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
-    try (InputStream archive = snapshot.archive().original().open()) {
-      requireNone(
-          subject,
-          archive instanceof UnpackedArchive.Pass unpacked
-              ? unpacked.unknownContent()
-              : ArchiveVerifier.verify(archive).unknownContent());
+    SealedSnapshot.Archive original = snapshot.archive().original();
+    if (original instanceof PackedArchive packed) {
+      try (InputStream archive = packed.bytes().open()) {
+        requireNone(subject, ArchiveVerifier.verify(archive).unknownContent());
+      }
+    } else {
+      try (UnpackedArchive.Pass pass = (UnpackedArchive.Pass) original.open()) {
+        requireNone(subject, pass.unknownContent());
+      }
     }
   }
 

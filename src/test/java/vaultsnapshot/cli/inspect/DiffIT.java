@@ -31,6 +31,7 @@ import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
@@ -334,7 +335,8 @@ final class DiffIT {
 
   /** Adds the long texts and numbers of all fields whose names sound like a secret. */
   private static void collectSecrets(String file, Set<String> secrets) throws IOException {
-    SealedSnapshot sealed = new SealedSnapshot(() -> Files.newInputStream(folder.resolve(file)));
+    SealedSnapshot sealed =
+        new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(folder.resolve(file))));
     try (OpenSnapshot snapshot =
             sealed.unseal(keys.stream().map(Base64.getDecoder()::decode).toList());
         EntryReader reader = new EntryReader(snapshot.archive().open())) {

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.UnpackedArchive;
-import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.stream.StagedFile;
 
 /** An unpacked copy of a snapshot that counts how its entries are read. */
@@ -21,7 +20,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
 
   public CountingArchive(OpenSnapshot streamed, Path folder) throws IOException {
     file = StagedFile.createIn(folder);
-    try (InputStream archive = streamed.archive().open()) {
+    try (InputStream archive = ((PackedArchive) streamed.archive()).bytes().open()) {
       unpacked = new UnpackedArchive(archive, file);
     }
   }
@@ -36,7 +35,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
   }
 
   @Override
-  public InputStream open() {
+  public ArchiveContent open() {
     return new Pass(unpacked.open(_ -> {}, () -> {}));
   }
 
@@ -45,7 +44,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     file.close();
   }
 
-  private final class Pass extends BulkReadInputStream implements ArchiveContent {
+  private final class Pass implements ArchiveContent {
     private final ArchiveContent content;
 
     Pass(ArchiveContent content) {
@@ -69,10 +68,10 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     }
 
     @Override
-    public Optional<InputStream> split() {
-      Optional<InputStream> rest = content.split();
+    public Optional<ArchiveContent> split() {
+      Optional<ArchiveContent> rest = content.split();
       rest.ifPresent(_ -> splits.incrementAndGet());
-      return rest.map(half -> new Pass((ArchiveContent) half));
+      return rest.map(Pass::new);
     }
 
     @Override
@@ -96,8 +95,8 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     }
 
     @Override
-    public int read(byte[] buffer, int offset, int length) {
-      throw new UnsupportedOperationException();
+    public void close() throws IOException {
+      content.close();
     }
   }
 }

@@ -63,7 +63,7 @@ public final class OpenableSnapshots {
   }
 
   public static SealedSnapshot sealed(byte[] archive) throws IOException {
-    return new SealedSnapshot(() -> new ByteArrayInputStream(archive));
+    return new SealedSnapshot(new PackedArchive(() -> new ByteArrayInputStream(archive)));
   }
 
   public static byte[] combine(String... shares) throws IOException {

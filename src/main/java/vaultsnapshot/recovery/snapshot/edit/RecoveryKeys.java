@@ -44,6 +44,6 @@ final class RecoveryKeys {
     byte[] stored = snapshot.entries().get(SealEntries.RECOVERY_KEY);
     return stored == null
         ? Optional.empty()
-        : snapshot.sealKeys().decrypt(new SealedMessage(stored));
+        : snapshot.sealKeys().decryptWithAnyKey(new SealedMessage(stored));
   }
 }

@@ -63,7 +63,7 @@ public record SealKeys(
    * Decrypts a message, or returns nothing if no key fits. With an external service, that can be
    * any key that the user has access to, so success proves nothing. The caller zeroes the result.
    */
-  public Optional<byte[]> decrypt(SealedMessage message) throws IOException {
+  public Optional<byte[]> decryptWithAnyKey(SealedMessage message) throws IOException {
     if (!ofRootKey.hasEnteredKeys()) {
       return message.open(unwrapper);
     }
@@ -79,14 +79,14 @@ public record SealKeys(
   /**
    * Decrypts another seal's message, but only with one of these keys. The caller zeroes the result.
    */
-  public Optional<byte[]> open(Seal other) throws IOException {
+  public Optional<byte[]> decryptWithOwnKey(Seal other) throws IOException {
     boolean mayFit = ofRootKey.hasEnteredKeys() || includeExternalKeyOf(other, unwrapper);
-    return mayFit ? decrypt(other.message()) : Optional.empty();
+    return mayFit ? decryptWithAnyKey(other.message()) : Optional.empty();
   }
 
   /** Returns whether one of these keys encrypted another seal's message. */
   public boolean opens(Seal other) throws IOException {
-    Optional<byte[]> content = open(other);
+    Optional<byte[]> content = decryptWithOwnKey(other);
     content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
     return content.isPresent();
   }

@@ -1,12 +1,12 @@
 package vaultsnapshot.recovery.snapshot.storage;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.tasks.Task;
 
 /** Reads the entries of an archive on two threads, if the archive can be split. */
@@ -19,10 +19,10 @@ public final class ParallelScan {
     void read(EntryReader share) throws IOException;
   }
 
-  /** Gives each entry to exactly one call of {@code worker}, and closes the stream. */
-  public static void run(InputStream archive, Worker worker) throws IOException {
+  /** Gives each entry to exactly one call of {@code worker}, and closes the archive. */
+  public static void run(ArchiveContent archive, Worker worker) throws IOException {
     try (EntryReader first = new EntryReader(archive)) {
-      Optional<InputStream> rest = first.archive().split();
+      Optional<ArchiveContent> rest = first.archive().split();
       if (rest.isEmpty()) {
         worker.read(first);
         return;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
@@ -70,7 +71,8 @@ final class StoredSecretsIT {
       }
     }
     byte[] archive = Files.readAllBytes(api.snapshot(folder.resolve("random.snap")));
-    SealedSnapshot sealed = new SealedSnapshot(() -> new ByteArrayInputStream(archive));
+    SealedSnapshot sealed =
+        new SealedSnapshot(new PackedArchive(() -> new ByteArrayInputStream(archive)));
     List<byte[]> keys = new ArrayList<>();
     for (String key : vault.keys()) {
       keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));

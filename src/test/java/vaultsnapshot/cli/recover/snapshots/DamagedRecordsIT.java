@@ -34,6 +34,7 @@ import vaultsnapshot.recovery.restore.RestoreDamage;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -155,7 +156,7 @@ final class DamagedRecordsIT {
   }
 
   private static OpenSnapshot open(String file) throws IOException {
-    return new SealedSnapshot(() -> Files.newInputStream(Path.of(file)))
+    return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(Path.of(file))))
         .unseal(vault.keys().stream().map(Base64.getDecoder()::decode).toList());
   }
 

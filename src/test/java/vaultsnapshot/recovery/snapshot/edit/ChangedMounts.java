@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.support.servers.LocalCluster;
 
@@ -48,7 +49,7 @@ public final class ChangedMounts {
   }
 
   static OpenSnapshot open(Path file, LocalCluster cluster) throws IOException {
-    return new SealedSnapshot(() -> Files.newInputStream(file))
+    return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
         .unseal(
             cluster.keys().unsealKeys().stream()
                 .limit(cluster.keys().threshold())

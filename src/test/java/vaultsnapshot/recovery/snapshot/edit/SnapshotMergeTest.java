@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.kv.AllSecrets;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -193,7 +194,8 @@ final class SnapshotMergeTest {
         newMerge(planned, older(current), List.of(), List.of(change(key, "sys/", "planned")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    merge.writeMerged(planned, out, () -> new ByteArrayInputStream(out.toByteArray()));
+    merge.writeMerged(
+        planned, out, new PackedArchive(() -> new ByteArrayInputStream(out.toByteArray())));
 
     assertThat(changedKeys(read("snapshot.snap"), out.toByteArray())).containsExactly(key);
     assertThatThrownBy(
@@ -230,7 +232,8 @@ final class SnapshotMergeTest {
   private static byte[] merged(OpenSnapshot planned, OpenSnapshot paused) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     merge(planned, "gone/")
-        .writeMerged(paused, out, () -> new ByteArrayInputStream(out.toByteArray()));
+        .writeMerged(
+            paused, out, new PackedArchive(() -> new ByteArrayInputStream(out.toByteArray())));
     return out.toByteArray();
   }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -98,7 +99,7 @@ final class SnapshotRewriterIT {
     for (String key : unsealKeys) {
       keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
-    return new SealedSnapshot(() -> Files.newInputStream(file))
+    return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
         .unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)));
   }
 

@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveReader;
+
+/** An archive in the form that the server wrote, which each pass decompresses again. */
+public record PackedArchive(Bytes bytes) implements SealedSnapshot.Archive {
+  /** The archive's bytes, which can be read repeatedly. */
+  @FunctionalInterface
+  public interface Bytes {
+    InputStream open() throws IOException;
+  }
+
+  @Override
+  public ArchiveContent open() throws IOException {
+    return ArchiveReader.owning(bytes.open());
+  }
+}
