@@ -34,7 +34,14 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
       files.add(next.get());
       next = fileAt(start + files.size(), since);
     }
-    RaftIndexOrder order = RaftIndexOrder.from(history, start);
+    int compared =
+        start == 0
+            ? 0
+            : history
+                .positionOf(
+                    history.locationOf(history.timeline().getWithCopies(start).orElseThrow()))
+                .orElseThrow();
+    RaftIndexOrder order = RaftIndexOrder.from(history, compared);
 
     context.printData(json ? toJson(files, next) : text(files, next));
     if (history.timeline().known().stream().allMatch(file -> file.problem().isPresent())) {
@@ -45,6 +52,10 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
       file.problem()
           .ifPresent(problem -> context.note(Printable.line(file.name()) + ": " + problem));
     }
+    if (files.stream().anyMatch(HistoryFile::mayBePacked)) {
+      context.note(ExternalHistory.HOW_TO_UNPACK);
+    }
+    history.describeSingleSnapshot().ifPresent(context::note);
     history.describeIgnored().forEach(context::note);
     order.warn(context);
     context.note(
@@ -56,16 +67,20 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
       throws IOException, InterruptedException {
     return history
         .timeline()
-        .get(position)
+        .getWithCopies(position)
         .filter(file -> !file.time().isBefore(since.orElse(Instant.MIN)));
   }
 
   private int positionOf(String from) throws IOException, InterruptedException {
     Optional<Instant> until = SnapshotSelector.until(from);
-    OptionalInt position =
-        until.isPresent()
-            ? history.positionOf(entry -> !entry.time().isAfter(until.get()))
-            : history.positionOf(history.locate(from));
+    OptionalInt position;
+    if (until.isPresent()) {
+      position = history.timeline().positionWithCopies(file -> !file.time().isAfter(until.get()));
+    } else {
+      String location = history.locate(from);
+      position =
+          history.timeline().positionWithCopies(file -> history.locationOf(file).equals(location));
+    }
     return position.orElseThrow(
         () -> new InvalidInputException("--from", "it selects no snapshot in this history"));
   }

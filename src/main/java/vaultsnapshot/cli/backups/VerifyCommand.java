@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,6 +14,7 @@ import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.ExternalHistory;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
@@ -178,15 +180,27 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private List<Dated> verifyHistory() throws IOException, InterruptedException {
-    try (SnapshotHistory history = SnapshotHistory.open(context)) {
-      if (history.get(0).isEmpty()) {
+    try (ExternalHistory history = ExternalHistory.of(context).orElseThrow()) {
+      OptionalInt newest = history.positionOf(entry -> !history.isBystander(entry));
+      if (newest.isEmpty()) {
         throw new ExplainedException(history.notFound(context));
       }
-      List<SnapshotHistory.Entry> entries = history.since(since.orElse(Instant.MIN));
+      List<SnapshotHistory.Entry> entries = new ArrayList<>();
+      for (SnapshotHistory.Entry entry : history.withCopiesSince(since.orElse(Instant.MIN))) {
+        if (history.isBystander(entry)) {
+          context.warn(
+              "Warning: Skipped %s. %s"
+                  .formatted(
+                      Printable.line(entry.name()), history.whyNotReadable(entry).orElseThrow()));
+        } else {
+          entries.add(entry);
+        }
+      }
       if (entries.isEmpty()) {
         throw new ExplainedException(
             "No snapshot was taken since %s. The newest is from %s."
-                .formatted(since.orElseThrow(), history.get(0).orElseThrow().time()));
+                .formatted(
+                    since.orElseThrow(), history.get(newest.getAsInt()).orElseThrow().time()));
       }
       List<Dated> findings = new ArrayList<>();
       for (SnapshotHistory.Entry entry : entries) {

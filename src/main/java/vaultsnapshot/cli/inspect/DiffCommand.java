@@ -329,7 +329,7 @@ public final class DiffCommand implements Callable<Integer> {
       } else {
         chosen.add(entry);
       }
-      if (entry.time().isBefore(start)) {
+      if (entry.time().isBefore(start) && !history.isBystander(entry)) {
         break;
       }
     }

@@ -10,10 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.HistoryOption;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
@@ -36,6 +39,11 @@ public final class ExternalHistory implements SnapshotHistory {
 
   /** How many files are read without a word, and between two lines of progress in a log. */
   private static final int QUIET_FILES = 250;
+
+  private static final int MAX_SUGGESTED_FOLDERS = 3;
+
+  public static final String HOW_TO_UNPACK =
+      "If your job packs or encrypts its snapshots, see docs/recover/prepare-backups.md#unpack-or-decrypt-a-folder";
 
   private final CommandContext context;
   private final HistoryAddress address;
@@ -106,6 +114,36 @@ public final class ExternalHistory implements SnapshotHistory {
     return timeline.get(position).map(this::entryOf);
   }
 
+  /** A copy that a search leaves out has the position of the one that it reads. */
+  @Override
+  public OptionalInt positionOf(String location) throws IOException, InterruptedException {
+    if (address.nameOf(location).filter(timeline.names()::contains).isEmpty()) {
+      return OptionalInt.empty();
+    }
+    OptionalInt found = timeline.positionWithCopies(file -> locationOf(file).equals(location));
+    if (found.isEmpty()) {
+      return found;
+    }
+    HistoryFile file = timeline.getWithCopies(found.getAsInt()).orElseThrow();
+    return positionOf(entry -> file.equals(fileOf(entry)) || file.isCopyOf(fileOf(entry)));
+  }
+
+  /** Returns the entries at or after a time, newest first, including every copy. */
+  public List<Entry> withCopiesSince(Instant time) throws IOException, InterruptedException {
+    List<Entry> entries = new ArrayList<>();
+    Optional<HistoryFile> next = timeline.getWithCopies(0);
+    while (next.isPresent() && !next.get().time().isBefore(time)) {
+      entries.add(entryOf(next.get()));
+      next = timeline.getWithCopies(entries.size());
+    }
+    return entries;
+  }
+
+  @Override
+  public boolean isBystander(Entry entry) {
+    return fileOf(entry).problem().isPresent() && fileOf(entry).isSecondary();
+  }
+
   Entry entryOf(HistoryFile file) {
     String location = locationOf(file);
     Entry entry =
@@ -172,13 +210,14 @@ public final class ExternalHistory implements SnapshotHistory {
     if (all.contains(name)) {
       return address.folder() + name;
     }
-    List<String> matches =
+    Set<String> matches =
         all.stream()
-            .map(address.folder()::concat)
-            .filter(location -> location.equals(name) || location.endsWith("/" + name))
-            .toList();
-    if (matches.size() == 1) {
-      return matches.getFirst();
+            .filter(file -> ("/" + address.folder() + file).endsWith("/" + name))
+            .collect(Collectors.toSet());
+    Optional<String> match =
+        matches.size() == 1 ? matches.stream().findAny() : timeline.preferredAmong(matches);
+    if (match.isPresent()) {
+      return address.folder() + match.get();
     }
     CatalogConnection.refuseVaultPath(context, name);
     throw new InvalidInputException(
@@ -234,6 +273,9 @@ public final class ExternalHistory implements SnapshotHistory {
                         Printable.line(file.name()),
                         file.problem().orElseThrow(),
                         CommandRenderer.of(context).line("verify", locationOf(file)))));
+    if (timeline.known().stream().anyMatch(HistoryFile::mayBePacked)) {
+      lines.add(HOW_TO_UNPACK);
+    }
     lines.addAll(describeIgnored());
     if (timeline.names().isEmpty() && timeline.skippedFolders().isEmpty()) {
       lines.add(
@@ -250,16 +292,43 @@ public final class ExternalHistory implements SnapshotHistory {
           "Ignored %s with neither the name nor the content of a snapshot."
               .formatted(Amounts.count(timeline.unrelated(), "file")));
     }
+    if (timeline.ignoredCompanions() > 0) {
+      sentences.add(
+          "Ignored %s named after a usable snapshot, such as an encrypted copy."
+              .formatted(Amounts.count(timeline.ignoredCompanions(), "file")));
+    }
     return sentences;
   }
 
   Optional<String> describeSkippedFolders() throws IOException, InterruptedException {
-    Set<String> skipped = timeline.skippedFolders();
-    return skipped.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "Skipped the subfolders with letters in their names, which may belong to other clusters: %s. To read one, add its name to --history."
-                .formatted(Printable.line(Problems.firstOf(skipped, ", "))));
+    List<String> skipped = timeline.skippedFolders();
+    if (skipped.isEmpty()) {
+      return Optional.empty();
+    }
+    String commands =
+        skipped.stream()
+            .limit(MAX_SUGGESTED_FOLDERS)
+            .map(name -> new HistoryAddress(address.folder() + name, address.nameStart()).text())
+            .map(folder ->
+                CommandRenderer.plain().line("list", HistoryOption.OPTION, folder)
+                    + context.sharedOptions())
+            .collect(Collectors.joining());
+    return Optional.of(
+        "Skipped the subfolders that may belong to other clusters: %s. To read one, pass it to --history:%s"
+            .formatted(Printable.line(Problems.firstOf(skipped, ", ")), commands));
+  }
+
+  /**
+   * Returns a hint if the history has only one snapshot. Call this after comparing the Raft
+   * indexes, which reads further snapshots if there are any.
+   */
+  public Optional<String> describeSingleSnapshot() {
+    List<HistoryFile> usable = timeline.known().stream().filter(HistoryFile::isSelectable).toList();
+    if (usable.isEmpty() || !usable.stream().skip(1).allMatch(usable.getFirst()::isCopyOf)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "This history has only one snapshot. If your job overwrites it in a versioned bucket, see docs/recover/prepare-backups.md#download-the-versions-of-one-key");
   }
 
   @Override

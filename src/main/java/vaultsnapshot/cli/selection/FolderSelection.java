@@ -28,11 +28,7 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
     history.requireOneCluster(position);
     history.describeSkippedFolders().ifPresent(context::noteOnce);
     reportSkipped(chosen, until, doubt);
-    // The comparison of Raft indexes has read further snapshots, if there are any.
-    if (history.timeline().known().stream().filter(HistoryFile::isSelectable).count() == 1) {
-      context.noteOnce(
-          "This history has only one snapshot. If your job overwrites it, the CLI can't search earlier versions.");
-    }
+    history.describeSingleSnapshot().ifPresent(context::noteOnce);
     return history.select(history.entryOf(chosen));
   }
 
@@ -50,6 +46,8 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
     if (oldest.isEmpty()) {
       throw new ExplainedException(history.notFound(context));
     }
+    history.describeSkippedFolders().ifPresent(context::noteOnce);
+    history.describeSingleSnapshot().ifPresent(context::noteOnce);
     long unreadable =
         history.timeline().known().stream().filter(file -> file.problem().isPresent()).count();
     throw new ExplainedException(
@@ -79,7 +77,8 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
                 file.state() == HistoryFile.State.MISDATED || mayMatchBetter(file, chosen, until))
             .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
             .toList();
-    List<HistoryFile> unknown = skipped.stream().filter(FolderSelection::mayHoldSnapshot).toList();
+    List<HistoryFile> unknown =
+        skipped.stream().filter(file -> mayHoldSnapshot(file) && !file.isSecondary()).toList();
     if (doubt == SnapshotSelector.Doubt.FAILS && !unknown.isEmpty()) {
       throw new ExplainedException(
           "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
@@ -103,7 +102,7 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
 
   private static String describe(List<HistoryFile> files) {
     HistoryFile first = files.getFirst();
-    return "%s, stored at %s%s. %s"
+    return "%s, stored at %s%s. %s%s"
         .formatted(
             Printable.line(first.name()),
             first.storedAt().truncatedTo(ChronoUnit.SECONDS),
@@ -111,6 +110,7 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
                 ? ""
                 : " (and %s, which 'list' shows)"
                     .formatted(Amounts.count(files.size() - 1, "earlier file")),
-            first.problem().orElseThrow());
+            first.problem().orElseThrow(),
+            first.mayBePacked() ? " " + ExternalHistory.HOW_TO_UNPACK : "");
   }
 }

@@ -54,10 +54,18 @@ record SealWitnesses(ExternalHistory history) {
   }
 
   private Optional<HistoryFile> lastStored(HistoryFile checked, Instant limit) {
-    return history.timeline().known().stream()
-        .filter(file ->
-            file.problem().isEmpty() && !file.equals(checked) && !file.storedAt().isAfter(limit))
-        .max(Comparator.comparing(HistoryFile::storedAt).thenComparing(HistoryFile::time));
+    // A snapshot's own copy can't confirm its key.
+    List<HistoryFile> earlier =
+        history.timeline().known().stream()
+            .filter(file -> file.problem().isEmpty() && !file.storedAt().isAfter(limit))
+            .filter(file -> !file.equals(checked) && !file.isCopyOf(checked))
+            .toList();
+    return earlier.stream()
+        .max(Comparator.comparing(HistoryFile::storedAt).thenComparing(HistoryFile::time))
+        .flatMap(last ->
+            earlier.stream()
+                .filter(file -> file.equals(last) || file.isCopyOf(last))
+                .min(HistoryFile.NEWEST_FIRST));
   }
 
   private List<HistoryFile> neighbors(int position) throws IOException, InterruptedException {

@@ -50,6 +50,11 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns why a snapshot can't be read now, or nothing if it is readable. */
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
+  /** Returns whether an entry is unreadable, but only deserves a warning because of its folder. */
+  default boolean isBystander(Entry entry) {
+    return false;
+  }
+
   /**
    * Selects a snapshot for reading. The result shares this history's connection, so don't close it.
    */
@@ -107,11 +112,13 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Returns the entries that follow the snapshot at a location, oldest first. There are none if the
-   * history lacks that snapshot.
+   * Returns the entries that follow the snapshot at a location, oldest first, without bystanders.
+   * There are none if the history lacks that snapshot.
    */
   default List<Entry> after(String location) throws IOException, InterruptedException {
-    return newestFirst(0, positionOf(location).orElse(0)).reversed();
+    return newestFirst(0, positionOf(location).orElse(0)).reversed().stream()
+        .filter(entry -> !isBystander(entry))
+        .toList();
   }
 
   @Override

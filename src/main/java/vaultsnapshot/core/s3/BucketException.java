@@ -34,6 +34,14 @@ public class BucketException extends ExplainedException {
         && S3ErrorHints.deniesUpload(new AwsAnswer(error));
   }
 
+  /** Returns whether the object's KMS key can't be used, as when it is disabled or deleted. */
+  public boolean hasUnusableKmsKey() {
+    return getCause() instanceof AwsServiceException error
+        && new AwsAnswer(error)
+            .code()
+            .matches("KMS\\.(Disabled|(KMS)?InvalidState|NotFound|AccessDenied)Exception");
+  }
+
   /** Returns the HTTP status of S3's response, or 0 if there was none. */
   public int status() {
     return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;

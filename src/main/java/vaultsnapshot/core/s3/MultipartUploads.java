@@ -15,6 +15,7 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -132,15 +133,18 @@ public record MultipartUploads(Bucket bucket) {
   public List<MultipartUpload> unfinished() throws BucketException, InterruptedException {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
+            .encodingType(EncodingType.URL)
             .bucket(bucket.settings().bucket())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();
+    ListingProgress progress = new ListingProgress(bucket.settings());
     ListMultipartUploadsResponse page;
     do {
       page = bucket.send(request.build(), bucket.s3()::listMultipartUploads);
       uploads.addAll(page.uploads());
       request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
-    } while (Boolean.TRUE.equals(page.isTruncated()));
+    } while (progress.continues(
+        Boolean.TRUE.equals(page.isTruncated()), page.nextKeyMarker(), page.nextUploadIdMarker()));
     return uploads;
   }
 }

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.history;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,6 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.foreign.FileStart;
 
 /**
@@ -27,10 +27,8 @@ public record BucketFolder(S3Client s3, StorageSettings settings, Supplier<Insta
   }
 
   @Override
-  public List<Listed> list() throws BucketException, InterruptedException {
-    return bucket().list(MAX_NAMES).stream()
-        .map(object -> new Listed(object.key(), object.lastModified(), object.size()))
-        .toList();
+  public List<Listed> list(Subfolders subfolders) throws IOException, InterruptedException {
+    return new BucketListing(bucket(), subfolders).read();
   }
 
   @Override
@@ -44,7 +42,10 @@ public record BucketFolder(S3Client s3, StorageSettings settings, Supplier<Insta
             bucket().head(file.name()).flatMap(object -> object.whyNotReadable(settings));
         return new Refused(HistoryFile.State.ARCHIVED, advice.orElse(Failures.sentence(failure)));
       }
-      if (failure.status() == 403) {
+      // S3 also responds with 400 for an object that needs a customer-provided key.
+      boolean isBystander =
+          failure.status() == 400 && !failure.canRetry() && Subfolders.isSecondary(file.name());
+      if (failure.status() == 403 || failure.hasUnusableKmsKey() || isBystander) {
         return new Refused(HistoryFile.State.DENIED, Failures.sentence(failure));
       }
       throw failure;

@@ -58,7 +58,7 @@ public record HistoryAddress(String folder, String nameStart) {
     int bucketEnd = uri.indexOf('/', SCHEME.length());
     int end = uri.lastIndexOf('/');
     while (end > bucketEnd
-        && readsSubfolder(uri.substring(uri.lastIndexOf('/', end - 1) + 1, end))) {
+        && Subfolders.WITH_SECONDARY.reads(uri.substring(uri.lastIndexOf('/', end - 1) + 1, end))) {
       end = uri.lastIndexOf('/', end - 1);
     }
     return new HistoryAddress(uri.substring(0, end + 1), "");
@@ -77,28 +77,12 @@ public record HistoryAddress(String folder, String nameStart) {
     return folder.substring(SCHEME.length() + bucket().length() + 1);
   }
 
-  /**
-   * Returns whether a subfolder is part of the history, as one for a date is. A name with letters
-   * may be another cluster's.
-   */
-  static boolean readsSubfolder(String name) {
-    return name.codePoints().noneMatch(Character::isLetter);
-  }
-
-  /** Returns the outermost subfolder in a relative name that isn't part of the history. */
-  static Optional<String> skippedSubfolder(String name) {
-    for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
-      if (!readsSubfolder(name.substring(0, end))) {
-        return Optional.of(name.substring(0, end + 1));
-      }
-    }
-    return Optional.empty();
-  }
-
   /** Returns whether the file with this name, relative to the folder, is part of the history. */
   boolean includes(String name) {
     String file = name.substring(name.lastIndexOf('/') + 1);
-    return !file.isEmpty() && file.startsWith(nameStart) && skippedSubfolder(name).isEmpty();
+    return !file.isEmpty()
+        && file.startsWith(nameStart)
+        && Subfolders.WITH_SECONDARY.skippedIn(name).isEmpty();
   }
 
   /** Returns the relative name for an S3 URI or an absolute path, if it is part of the history. */

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.history;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 
@@ -22,6 +23,25 @@ public record HistoryFile(
     String version,
     State state,
     Optional<String> problem) {
+  /** Even an empty cluster's snapshot is larger than this. */
+  static final int MIN_SNAPSHOT_BYTES = 1_000;
+
+  /** Among secondary copies, the largest comes first, because a copy may be truncated. */
+  private static final Comparator<HistoryFile> BEST_COPY_FIRST =
+      Comparator.comparingLong(HistoryFile::sizeBytes)
+          .reversed()
+          .thenComparing(HistoryFile::storedAt);
+
+  /** The order of a history, in which the preferred copy of a snapshot precedes the others. */
+  public static final Comparator<HistoryFile> NEWEST_FIRST =
+      Comparator.comparing(HistoryFile::time)
+          .thenComparingLong(HistoryFile::raftIndex)
+          .reversed()
+          .thenComparing(HistoryFile::isSecondary)
+          .thenComparing(
+              (one, other) -> one.isSecondary() ? BEST_COPY_FIRST.compare(one, other) : 0)
+          .thenComparing(HistoryFile::name, Comparator.reverseOrder());
+
   /** How a file appears in {@code list}. */
   public enum State {
     /** The file starts like a snapshot. The rest wasn't read. */
@@ -55,5 +75,24 @@ public record HistoryFile(
   /** Returns whether a time can select this file. */
   public boolean isSelectable() {
     return problem.isEmpty() && !beforeRestore();
+  }
+
+  /** Returns whether the file is in the folder of a retention tier or a timestamp. */
+  public boolean isSecondary() {
+    return Subfolders.isSecondary(name);
+  }
+
+  /** Returns whether both files start like the same snapshot, and at least one is secondary. */
+  public boolean isCopyOf(HistoryFile other) {
+    return time.equals(other.time)
+        && raftIndex == other.raftIndex
+        && isSelectable()
+        && other.isSelectable()
+        && (isSecondary() || other.isSecondary());
+  }
+
+  /** Returns whether unpacking or decrypting the file may yield a snapshot. */
+  public boolean mayBePacked() {
+    return state == State.UNUSABLE && sizeBytes >= MIN_SNAPSHOT_BYTES;
   }
 }

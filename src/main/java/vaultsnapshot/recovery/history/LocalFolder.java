@@ -18,7 +18,6 @@ import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.foreign.FileStart;
 
 /** A history in a directory. */
@@ -29,7 +28,7 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
   }
 
   @Override
-  public List<Listed> list() throws IOException {
+  public List<Listed> list(Subfolders subfolders) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new InvalidInputException(
           "--history",
@@ -39,7 +38,7 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
               .formatted(Printable.line(directory.toString())));
     }
     List<Listed> names = new ArrayList<>();
-    list(directory, new HashSet<>(), names);
+    list(directory, subfolders, new HashSet<>(), names);
     return names;
   }
 
@@ -47,7 +46,8 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
    * @param visited the real paths of the listed directories, because a symbolic link can lead back
    *     to one
    */
-  private void list(Path folder, Set<Path> visited, List<Listed> names) throws IOException {
+  private void list(Path folder, Subfolders subfolders, Set<Path> visited, List<Listed> names)
+      throws IOException {
     if (!visited.add(folder.toRealPath())) {
       return;
     }
@@ -66,9 +66,13 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
       }
       String name = directory.relativize(path).toString();
       if (Files.isDirectory(path)) {
-        names.add(new Listed(name + "/", Instant.EPOCH, 0));
-        if (HistoryAddress.readsSubfolder(name)) {
-          list(path, visited, names);
+        String subfolder = name + "/";
+        if (subfolders.skippedIn(subfolder).isPresent()
+            || (Subfolders.isSecondary(subfolder) && !Files.isReadable(path))) {
+          names.add(Listed.skippedFolder(subfolder));
+        } else {
+          names.add(new Listed(subfolder, Instant.EPOCH, 0));
+          list(path, subfolders, visited, names);
         }
       } else if (Files.isRegularFile(path)) {
         names.add(new Listed(name, Files.getLastModifiedTime(path).toInstant(), Files.size(path)));

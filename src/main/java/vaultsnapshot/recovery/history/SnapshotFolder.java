@@ -15,7 +15,15 @@ public sealed interface SnapshotFolder extends AutoCloseable permits BucketFolde
    *
    * @param name the path relative to the folder. That of a subfolder ends with a slash
    */
-  record Listed(String name, Instant storedAt, long sizeBytes) {}
+  record Listed(String name, Instant storedAt, long sizeBytes, boolean isSkippedFolder) {
+    Listed(String name, Instant storedAt, long sizeBytes) {
+      this(name, storedAt, sizeBytes, false);
+    }
+
+    static Listed skippedFolder(String name) {
+      return new Listed(name, Instant.EPOCH, 0, true);
+    }
+  }
 
   /** The result of reading a file's first bytes. */
   sealed interface Probe {}
@@ -33,10 +41,10 @@ public sealed interface SnapshotFolder extends AutoCloseable permits BucketFolde
   record Deleted() implements Probe {}
 
   /**
-   * Lists the folder, and stops soon after {@link #MAX_NAMES}. Subfolders that a history skips need
-   * only their own name.
+   * Lists the folder, and stops soon after {@link #MAX_NAMES}. A skipped subfolder counts as one
+   * name.
    */
-  List<Listed> list() throws IOException, InterruptedException;
+  List<Listed> list(Subfolders subfolders) throws IOException, InterruptedException;
 
   /** Reads a file's first bytes. Several threads may call this at once. */
   Probe probe(Listed file) throws IOException, InterruptedException;

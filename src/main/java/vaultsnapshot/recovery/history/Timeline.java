@@ -2,25 +2,15 @@ package vaultsnapshot.recovery.history;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import vaultsnapshot.core.catalog.BucketOverview;
-import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.foreign.FileStart;
-import vaultsnapshot.recovery.history.HistoryFile.State;
 import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
 
 /**
@@ -42,34 +32,28 @@ public final class Timeline implements AutoCloseable {
 
   private static final int MAX_ROUND = 250;
 
-  /** This program's receipts, which aren't worth a request, and its subfolders. */
-  private static final Pattern OWN_NAMES =
-      Pattern.compile("\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/");
-
-  private static final Comparator<HistoryFile> OLDEST_FIRST =
-      Comparator.comparing(HistoryFile::time)
-          .thenComparingLong(HistoryFile::raftIndex)
-          .thenComparing(HistoryFile::name);
-
   private final HistoryAddress address;
   private final SnapshotFolder folder;
   private final Progress progress;
+  private final FileProbes probes;
 
   private boolean isListed;
-  private final Set<String> skippedFolders = new TreeSet<>();
+  private List<String> skippedFolders = List.of();
+  private Companions companions;
 
   /**
    * The history's files, with those that may be newest first. The first {@link #probed} were read.
    */
-  private final List<Listed> listed = new ArrayList<>();
+  private List<Listed> listed = List.of();
 
   private int probed;
-  private int unrelated;
+  private int ignoredCompanions;
 
   /** The files that were read, but that an unread file may still precede. */
-  private final PriorityQueue<HistoryFile> pending = new PriorityQueue<>(OLDEST_FIRST.reversed());
+  private final PriorityQueue<HistoryFile> pending = new PriorityQueue<>(HistoryFile.NEWEST_FIRST);
 
   private final List<HistoryFile> ordered = new ArrayList<>();
+  private final List<HistoryFile> withoutCopies = new ArrayList<>();
 
   /** Receives the number of files that were read, after each round. */
   @FunctionalInterface
@@ -82,27 +66,58 @@ public final class Timeline implements AutoCloseable {
     this.address = address;
     this.folder = folder;
     this.progress = progress;
+    probes = new FileProbes(folder);
+    companions = new Companions(listed, probes);
   }
 
   public SnapshotFolder folder() {
     return folder;
   }
 
-  /** Returns the file at a position, where 0 is the newest, or nothing after the oldest. */
+  /**
+   * Returns the file at a position, where 0 is the newest, or nothing after the oldest. Further
+   * copies of a snapshot in secondary folders have no position.
+   */
   public Optional<HistoryFile> get(int position) throws IOException, InterruptedException {
+    return readUpTo(position, withoutCopies);
+  }
+
+  /** Like {@link #get}, but counts every copy. */
+  public Optional<HistoryFile> getWithCopies(int position)
+      throws IOException, InterruptedException {
+    return readUpTo(position, ordered);
+  }
+
+  private Optional<HistoryFile> readUpTo(int position, List<HistoryFile> files)
+      throws IOException, InterruptedException {
     list();
-    while (ordered.size() <= position) {
+    while (files.size() <= position) {
       if (!pending.isEmpty()
           && (probed == listed.size()
-              || pending.element().time().isAfter(limitOf(listed.get(probed))))) {
-        ordered.add(pending.remove());
+              || pending.element().time().isAfter(probes.limitOf(listed.get(probed))))) {
+        HistoryFile next = pending.remove();
+        ordered.add(next);
+        if (withoutCopies.isEmpty() || !next.isCopyOf(withoutCopies.getLast())) {
+          withoutCopies.add(next);
+        }
       } else if (probed < listed.size()) {
         readRound();
       } else {
         return Optional.empty();
       }
     }
-    return Optional.of(ordered.get(position));
+    return Optional.of(files.get(position));
+  }
+
+  /** Returns the position of the first file that matches, counting every copy. */
+  public OptionalInt positionWithCopies(Predicate<HistoryFile> wanted)
+      throws IOException, InterruptedException {
+    for (int position = 0; getWithCopies(position).isPresent(); position++) {
+      if (wanted.test(ordered.get(position))) {
+        return OptionalInt.of(position);
+      }
+    }
+    return OptionalInt.empty();
   }
 
   /**
@@ -111,6 +126,30 @@ public final class Timeline implements AutoCloseable {
    */
   public List<HistoryFile> known() {
     return Stream.concat(ordered.stream(), pending.stream()).toList();
+  }
+
+  /**
+   * Returns the one file that several names stand for: the only primary one, or else the best copy.
+   * Returns nothing if they are different snapshots.
+   */
+  public Optional<String> preferredAmong(Set<String> names)
+      throws IOException, InterruptedException {
+    List<String> primary = names.stream().filter(name -> !Subfolders.isSecondary(name)).toList();
+    if (!primary.isEmpty()) {
+      return primary.size() == 1 ? Optional.of(primary.getFirst()) : Optional.empty();
+    }
+    List<HistoryFile> copies = new ArrayList<>();
+    for (Listed file : listed) {
+      if (names.contains(file.name())) {
+        probes.read(List.of(file)).stream()
+            .filter(read -> read.problem().isEmpty())
+            .forEach(copies::add);
+        if (copies.size() > 1 && !copies.getLast().isCopyOf(copies.getFirst())) {
+          return Optional.empty();
+        }
+      }
+    }
+    return copies.stream().min(HistoryFile.NEWEST_FIRST).map(HistoryFile::name);
   }
 
   /** Returns the names of all files, including unrelated ones. */
@@ -123,103 +162,48 @@ public final class Timeline implements AutoCloseable {
    * Returns how many of the files that were read so far have neither the name nor the content of a
    * snapshot.
    */
-  public int unrelated() {
-    return unrelated;
+  public long unrelated() {
+    return listed.stream().limit(probed).filter(probes::isUnrelated).count();
+  }
+
+  /** Returns how many of the files that were read so far only accompany a snapshot. */
+  public int ignoredCompanions() {
+    return ignoredCompanions;
   }
 
   /** Returns the subfolders that aren't part of the history. */
-  public Set<String> skippedFolders() throws IOException, InterruptedException {
+  public List<String> skippedFolders() throws IOException, InterruptedException {
     list();
-    return Collections.unmodifiableSet(skippedFolders);
+    return skippedFolders;
   }
 
   private void list() throws IOException, InterruptedException {
     if (isListed) {
       return;
     }
-    List<Listed> all = folder.list();
-    if (all.size() > SnapshotFolder.MAX_NAMES) {
-      throw new InvalidInputException(
-          "--history",
-          "%s has more than %d files. Specify a folder further down, such as that of one cluster or year"
-              .formatted(Printable.line(address.folder()), SnapshotFolder.MAX_NAMES));
+    FolderContents contents = FolderContents.list(address, folder);
+    if (SecondaryFolderCheck.addsIndexDrops(contents, probes)) {
+      contents = contents.withoutSecondary();
     }
-    for (Listed file : all) {
-      HistoryAddress.skippedSubfolder(file.name())
-          .filter(name -> !OWN_NAMES.matcher(name).matches())
-          .ifPresent(skippedFolders::add);
-      if (address.includes(file.name()) && !OWN_NAMES.matcher(file.name()).matches()) {
-        listed.add(file);
-      }
-    }
-    listed.sort(Comparator.comparing(Listed::storedAt).reversed());
+    listed = contents.files();
+    skippedFolders = contents.skippedFolders();
+    companions = new Companions(listed, probes);
     isListed = true;
-  }
-
-  private Instant limitOf(Listed file) {
-    return folder.latestTime(file).plus(CLOCK_SKEW);
   }
 
   private void readRound() throws IOException, InterruptedException {
     int end = Math.min(listed.size(), probed + Math.clamp(probed, MIN_ROUND, MAX_ROUND));
-    List<Listed> round = listed.subList(probed, end);
-    Map<Listed, SnapshotFolder.Probe> probes = new ConcurrentHashMap<>();
-    // Send the first request from the caller's thread, because renewing AWS credentials can prompt
-    // for an MFA code.
-    probes.put(round.getFirst(), probe(round.getFirst()));
-    ParallelCalls.run(calls -> {
-      for (Listed file : round.subList(1, round.size())) {
-        calls.add(() -> probes.put(file, probe(file)));
+    List<HistoryFile> round = probes.read(listed.subList(probed, end));
+    List<HistoryFile> kept = new ArrayList<>();
+    for (HistoryFile file : round) {
+      if (!companions.includes(file)) {
+        kept.add(file);
       }
-    });
-    probes.forEach(this::add);
+    }
+    pending.addAll(kept);
+    ignoredCompanions += round.size() - kept.size();
     probed = end;
     progress.reached(probed, listed.size());
-  }
-
-  private SnapshotFolder.Probe probe(Listed file) throws IOException, InterruptedException {
-    // S3 rejects a range of an empty object.
-    return file.sizeBytes() == 0
-        ? new SnapshotFolder.Read(FileStart.of(new byte[0]), "")
-        : folder.probe(file);
-  }
-
-  private void add(Listed file, SnapshotFolder.Probe probe) {
-    switch (probe) {
-      case SnapshotFolder.Deleted _ -> {}
-      case SnapshotFolder.Refused(State state, String reason) ->
-          pending.add(HistoryFile.withProblem(file, state, reason));
-      case SnapshotFolder.Read(FileStart.Snapshot snapshot, String version) ->
-          pending.add(dated(file, snapshot, version));
-      case SnapshotFolder.Read(FileStart.Other other, String _) -> {
-        if (other.mayHoldSnapshot() || BucketOverview.looksLikeSnapshot(file.name())) {
-          pending.add(
-              HistoryFile.withProblem(
-                  file, file.sizeBytes() == 0 ? State.EMPTY : State.UNUSABLE, other.problem()));
-        } else {
-          unrelated++;
-        }
-      }
-    }
-  }
-
-  private HistoryFile dated(Listed file, FileStart.Snapshot snapshot, String version) {
-    if (snapshot.time().isAfter(limitOf(file))) {
-      return HistoryFile.withProblem(
-          file,
-          State.MISDATED,
-          "Its archive has the time %s, which was still in the future when it was stored. Check the server's clock. To use it anyway, pass it by name."
-              .formatted(snapshot.time()));
-    }
-    return new HistoryFile(
-        file.name(),
-        snapshot.time(),
-        file.storedAt(),
-        file.sizeBytes(),
-        snapshot.raftIndex(),
-        version,
-        State.UNVERIFIED,
-        Optional.empty());
   }
 
   @Override

@@ -12,29 +12,17 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.FakeKms;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -43,39 +31,8 @@ import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
-/** The rules of {@code --history}. A real S3 can't be told when it stored an object. */
-final class ExternalHistoryIT {
-  enum Storage {
-    S3,
-    DIRECTORY
-  }
-
-  private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-  private static final List<String> ENDPOINTS =
-      List.of("aws.endpointUrl", "aws.endpointUrlS3", "aws.endpointUrlKms");
-  private static final byte[] ENCRYPTED = "age-encryption.org/v1\n".getBytes(UTF_8);
-
-  @AutoClose private final FakeBucket bucket = new FakeBucket().withPages();
-  @TempDir private Path folder;
-  private final Map<String, String> variables = new HashMap<>();
-  private Storage storage = Storage.S3;
-  private final Properties properties = (Properties) System.getProperties().clone();
-
-  /**
-   * The SDK takes its endpoints only from the process, so the command's variables can't set them.
-   */
-  @BeforeEach
-  void keepAwsOnLoopback() {
-    ENDPOINTS.forEach(name -> System.setProperty(name, bucket.address().toString()));
-  }
-
-  @AfterEach
-  void restoreEndpoints() {
-    for (String name : ENDPOINTS) {
-      System.getProperties().compute(name, (_, _) -> properties.get(name));
-    }
-  }
-
+/** The rules of {@code --history}. */
+final class ExternalHistoryIT extends HistoryFixture {
   @ParameterizedTest
   @EnumSource
   void timeComesFromTheArchiveInEachLayout(Storage chosen) throws IOException {
@@ -438,50 +395,5 @@ final class ExternalHistoryIT {
     assertThat(runPlain(3, List.of(), "verify").err())
         .contains(
             "run:\n  vault-snapshot verify --history s3://backups/agent/prod/\n  vault-snapshot verify --history s3://backups/agent/dev/\n");
-  }
-
-  private Instant ago(int hours) {
-    return now.minus(Duration.ofHours(hours));
-  }
-
-  private byte[] snapshot(int hoursAgo, long raftIndex) {
-    return dated(SyntheticSnapshot.small(raftIndex), ago(hoursAgo));
-  }
-
-  private void store(String name, int hoursAgo, long raftIndex) throws IOException {
-    store(name, snapshot(hoursAgo, raftIndex), ago(hoursAgo));
-  }
-
-  private void store(String name, byte[] content, Instant storedAt) throws IOException {
-    if (storage == Storage.S3) {
-      bucket.put("vault/" + name, content, Map.of());
-      bucket.storedAt("vault/" + name, storedAt);
-    } else {
-      Path file = Path.of(history(), name);
-      Files.createDirectories(file.getParent());
-      Files.setLastModifiedTime(Files.write(file, content), FileTime.from(storedAt));
-    }
-  }
-
-  private String history() {
-    return storage == Storage.S3 ? "s3://backups/vault/" : folder.resolve("vault") + "/";
-  }
-
-  private Result run(int exitCode, String... arguments) {
-    List<String> words = new ArrayList<>(List.of(arguments));
-    words.addAll(1, List.of("--history", history()));
-    return runPlain(exitCode, List.of(), words.toArray(String[]::new));
-  }
-
-  /** Runs a command. A negative exit code accepts any. */
-  private Result runPlain(int exitCode, List<String> input, String... arguments) {
-    variables.putAll(bucket.environment(folder));
-    TestCommandLine cli = new TestCommandLine(variables);
-    Result result = new Result(cli.run(input, arguments), cli.out(), cli.err());
-    assertThat(result.err()).doesNotContain("Internal error");
-    if (exitCode >= 0) {
-      assertThat(result.exitCode()).as(result.toString()).isEqualTo(exitCode);
-    }
-    return result;
   }
 }

@@ -42,7 +42,7 @@ record Fault(BadResponse response, String request, int skipped) {
     }
     HttpUrl url = request.getUrl();
     TreeSet<String> parameters = new TreeSet<>(url.queryParameterNames());
-    parameters.removeAll(List.of("prefix", "max-keys", "continuation-token"));
+    parameters.removeAll(List.of("prefix", "max-keys", "continuation-token", "encoding-type"));
     String key = String.join("/", url.pathSegments().subList(1, url.pathSize()));
     return "%s %s %s".formatted(request.getMethod(), key.isEmpty() ? "bucket" : key, parameters);
   }

@@ -88,8 +88,8 @@ final class TimelineTest {
   @Test
   void tooManyKeysAreRefused() {
     for (int i = 0; i <= SnapshotFolder.MAX_NAMES; i++) {
-      bucket.put("logs/" + i, new byte[0], Map.of());
-      bucket.storedAt("logs/" + i, NOW);
+      bucket.put("2027/" + i, new byte[0], Map.of());
+      bucket.storedAt("2027/" + i, NOW);
     }
 
     assertThatThrownBy(() -> timeline().get(0)).hasMessageContaining("more than 50000 files");

@@ -1,0 +1,39 @@
+package vaultsnapshot.core.s3;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Lists a cluster's objects in the order of their keys, with one request for each page. */
+public final class ObjectPages {
+  private final Bucket bucket;
+  private final ListingProgress progress;
+  private final ListObjectsV2Request.Builder request;
+  private boolean hasNext = true;
+
+  public ObjectPages(Bucket bucket, Optional<String> startAfter) {
+    this.bucket = bucket;
+    progress = new ListingProgress(bucket.settings());
+    request = bucket.listRequest(bucket.settings().keyPrefix());
+    startAfter.map(bucket.settings()::fullKey).ifPresent(request::startAfter);
+  }
+
+  public boolean hasNext() {
+    return hasNext;
+  }
+
+  public List<S3Object> next() throws BucketException, InterruptedException {
+    ListObjectsV2Response page = bucket.send(request.build(), bucket.s3()::listObjectsV2);
+    String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+    // If a store omits IsTruncated, only its token shows that there is more.
+    hasNext =
+        progress.continues(Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty()), token);
+    request.startAfter(null).continuationToken(token);
+    return page.contents().stream()
+        .map(object -> object.copy(copy -> copy.key(bucket.shortKey(object.key()))))
+        .toList();
+  }
+}

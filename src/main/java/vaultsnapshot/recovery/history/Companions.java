@@ -1,0 +1,51 @@
+package vaultsnapshot.recovery.history;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
+
+/** Recognizes what a job stores beside a usable snapshot, such as {@code NAME.snap.age}. */
+final class Companions {
+  /** A file that was stored further apart may be a newer backup under a reused name. */
+  private static final Duration MAX_DISTANCE = Duration.ofHours(1);
+
+  /** A number isn't an extension, because it may be a counter or a time. */
+  private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z][A-Za-z0-9]*\\z");
+
+  private final Map<String, Listed> byName = new HashMap<>();
+  private final FileProbes probes;
+
+  Companions(List<Listed> files, FileProbes probes) {
+    files.forEach(file -> byName.put(file.name(), file));
+    this.probes = probes;
+  }
+
+  boolean includes(HistoryFile file) throws IOException, InterruptedException {
+    return file.problem().isPresent()
+        && file.state() != HistoryFile.State.MISDATED
+        && probes.read(originalsOf(file)).stream()
+            .anyMatch(original -> original.problem().isEmpty());
+  }
+
+  private List<Listed> originalsOf(HistoryFile file) {
+    List<Listed> originals = new ArrayList<>();
+    Matcher extension = EXTENSION.matcher(file.name());
+    while (extension.find()) {
+      String name = file.name().substring(0, extension.start());
+      Listed original = byName.get(name);
+      if (original != null
+          && Duration.between(original.storedAt(), file.storedAt()).abs().compareTo(MAX_DISTANCE)
+              <= 0) {
+        originals.add(original);
+      }
+      extension.reset(name);
+    }
+    return originals;
+  }
+}
