@@ -140,6 +140,24 @@ final class HistoryIT {
 
   @ParameterizedTest
   @EnumSource
+  void snapshotInATierWinsOverAnOlderManualOne(Storage chosen) throws IOException {
+    storage = chosen;
+    secrets.write(own, Map.of("password", "outdated"));
+    store("manual.snap", dated(snapshot(api), ago(900)));
+    secrets.write(own, SECRET);
+    store("daily/a.snap", dated(snapshot(api), ago(5)));
+    secrets.delete(own);
+    byte[] newest = dated(snapshot(api), ago(1));
+    store("daily/b.snap", newest);
+    store("hourly/b.snap", newest);
+
+    assertThat(run(0, List.of("yes", "yes"), "recover", "secret/" + own).err())
+        .contains("Searching snapshot 1 of 2.");
+    assertThat(secrets.read(own)).contains(SECRET);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void undoKeepsLaterWorkIfItsEndLiesBetweenTwoSnapshots(Storage chosen) throws IOException {
     storage = chosen;
     writePolicy(own, "good");

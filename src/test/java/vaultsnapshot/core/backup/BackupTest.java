@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.support.fakes.FakeVault.CLUSTER_ID;
 import static vaultsnapshot.support.fakes.FakeVault.REVOKE;
 import static vaultsnapshot.support.fakes.FakeVault.error;
+import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -144,6 +145,15 @@ final class BackupTest {
     bucket.refusing(1, "GET .*list-type.*", 403, "AccessDenied");
     assertThat(backup.run(BackupFixture.scheduled("2026-11-22T03:00:00Z")).status())
         .isEqualTo(ReceiptStatus.STORED);
+  }
+
+  @Test
+  void incompleteListingDoesNotStopTheBackup() throws Exception {
+    bucket.answering(
+        FakeBucket.LIST,
+        text(200, "<Result><Name>backups</Name><IsTruncated>true</IsTruncated></Result>"));
+    assertThat(backup.run(EVENT).status()).isEqualTo(ReceiptStatus.STORED);
+    assertThat(backup.log()).contains("the listing is incomplete");
   }
 
   @Test

@@ -63,7 +63,7 @@ final class HistoryAddressTest {
   @Test
   void suggestedHistoryContainsItsObject() {
     for (int round = 0; round < 5_000; round++) {
-      String uri = "s3://acme/" + text("/", "a", "2027", "-") + "x.snap";
+      String uri = "s3://acme/" + text("/", "a", "2027", "-", "daily", "20270102T0215Z") + "x.snap";
 
       assertThat(HistoryAddress.around(uri).nameOf(uri)).as(uri).isPresent();
     }

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.support.fakes.LoopbackServer.text;
 import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
 import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
 
@@ -15,8 +16,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
+import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.FakeBucket;
@@ -93,6 +98,40 @@ final class TimelineTest {
     }
 
     assertThatThrownBy(() -> timeline().get(0)).hasMessageContaining("more than 50000 files");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void storeWithoutStartAfterIsListedPageByPage(boolean ignoresIt) throws Exception {
+    for (int i = 0; i < 2_500; i++) {
+      bucket.put("logs/" + i, new byte[0], Map.of());
+    }
+    bucket.put("z.snap", new byte[0], Map.of());
+    bucket.answering(
+        ".*start-after.*",
+        ignoresIt ? truncatedPage("logs/0") : FakeBucket.error(400, "InvalidRequest"));
+
+    assertThat(timeline().names()).containsExactly("z.snap");
+    assertThat(bucket.requests(FakeBucket.LIST)).hasSize(4);
+  }
+
+  @Test
+  void requestsForSkippedFoldersAreBounded() {
+    bucket.answering(
+        FakeBucket.LIST,
+        IntStream.range(1_000, 1_600)
+            .mapToObj(i -> truncatedPage("logs" + i + "/a"))
+            .toArray(MockResponse[]::new));
+
+    assertThatThrownBy(() -> timeline().names()).hasMessageContaining("too many files to list");
+    assertThat(bucket.requests(FakeBucket.LIST)).hasSize(500);
+  }
+
+  private static MockResponse truncatedPage(String key) {
+    return text(
+        200,
+        "<Result><IsTruncated>true</IsTruncated><NextContinuationToken>%1$s</NextContinuationToken><Contents><Key>%1$s</Key></Contents></Result>"
+            .formatted(key));
   }
 
   @Test
