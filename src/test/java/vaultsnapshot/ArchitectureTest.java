@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.advice.CommandRenderer;
@@ -89,6 +90,7 @@ final class ArchitectureTest {
           "recovery.pause",
           "recovery.compare",
           "recovery.merge",
+          "recovery.trust",
           "recovery.plan",
           "recovery.server",
           "recovery.restore",
@@ -176,6 +178,28 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage(ROOT + "cli.restore")
         .check(CLASSES);
+  }
+
+  /** A command that decrypted a stored snapshot in another way would skip its checks. */
+  @Test
+  void onlyTheGateOpensAndChecksSnapshots() {
+    Set<String> callers =
+        CLASSES.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access ->
+                (access.getTargetOwner().getSimpleName() + "." + access.getName())
+                    .matches(
+                        "(SealedSnapshot|SnapshotUnsealer|SpareKeys)\\.unseal.*|OpenSnapshot\\.<init>|Provenance\\.of"))
+            .map(access -> access.getOriginOwner())
+            .filter(type -> !layer(type).matches("recovery\\.(trust|snapshot|snapshot\\.unseal)"))
+            .map(JavaClass::getSimpleName)
+            .collect(Collectors.toSet());
+
+    // These open only snapshots that they have just taken or written. SnapshotMerge also repeats
+    // the comparison of keys, with the snapshot that it merges into.
+    assertThat(callers)
+        .containsExactlyInAnyOrder(
+            "PauseRunner", "PausedRestore", "SnapshotMerge", "TemporaryServer");
   }
 
   /** A command that is assembled elsewhere loses its target, its options or its quotes. */

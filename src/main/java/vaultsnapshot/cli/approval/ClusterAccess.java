@@ -29,14 +29,14 @@ import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /** Gives a command access to the cluster that it changes, and decrypts that cluster's snapshots. */
 public record ClusterAccess(
     CommandContext context,
     ScriptInput input,
     VaultClient vault,
-    SnapshotUnsealer unsealer,
+    SnapshotGate gate,
     Optional<Path> spareKey,
     Task<ServingAddress> chosen)
     implements ClusterConnection {
@@ -46,13 +46,13 @@ public record ClusterAccess(
       CommandContext context,
       ScriptInput input,
       VaultClient vault,
-      SnapshotUnsealer unsealer,
+      SnapshotGate gate,
       Optional<Path> spareKey) {
     this(
         context,
         input,
         vault,
-        unsealer,
+        gate,
         spareKey,
         Task.once(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
   }
@@ -101,7 +101,7 @@ public record ClusterAccess(
   @Override
   public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
       throws IOException, InterruptedException {
-    return input.withKeysFirst(() -> LiveSnapshots.unseal(context, fresh, unsealer));
+    return input.withKeysFirst(() -> LiveSnapshots.unseal(fresh, gate));
   }
 
   @Override
@@ -126,7 +126,7 @@ public record ClusterAccess(
    */
   public OpenSnapshot currentKeys() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
-      return LiveSnapshots.open(context, logIn(), file, unsealer);
+      return LiveSnapshots.open(context, logIn(), file, gate);
     }
   }
 }

@@ -6,18 +6,15 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.trust.Check;
+import vaultsnapshot.recovery.trust.Result;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
 
 /**
  * The result of a successful {@code verify --decrypt}. If a storage entry is damaged, the command
  * fails without creating this report.
- *
- * @param authentic whether the snapshot's sealed checksums were verified with its seal key, which
- *     detects tampering
- * @param isKeyDoubtful whether the seal key differs from that of earlier snapshots or couldn't be
- *     compared with it, so that the whole snapshot could be forged
  */
-record DecryptionReport(
-    String location, RecordCheck entries, boolean authentic, boolean isKeyDoubtful) {
+record DecryptionReport(String location, RecordCheck entries, SnapshotChecks checks) {
   void print(CommandContext context, boolean json) {
     if (json) {
       JsonObject result =
@@ -37,7 +34,7 @@ record DecryptionReport(
               "unchecked",
               entries.unchecked(),
               "checkedForForgery",
-              authentic && !isKeyDoubtful);
+              checks.isCheckedForForgery());
       context.printData(RecordJson.print(result).strip());
       return;
     }
@@ -69,11 +66,11 @@ record DecryptionReport(
 
   private String verdict() {
     String passed = "Passed: The keys decrypt " + coverage();
-    if (!authentic) {
+    if (checks.resultOf(Check.CHECKSUMS) != Result.AUTHENTIC) {
       return passed
           + " Without the seal key that signed it, the snapshot can't be checked for tampering, so use it only if you trust its source.";
     }
-    return isKeyDoubtful
+    return checks.isSealKeyDoubtful()
         ? passed
             + " The snapshot could still be forged, so use it only if its seal key is your cluster's."
         : passed;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.cli.selection.ExternalHistory;
-import vaultsnapshot.cli.selection.RaftIndexOrder;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -21,6 +21,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.history.HistoryFile;
+import vaultsnapshot.recovery.trust.Finding;
+import vaultsnapshot.recovery.trust.RaftIndexOrder;
 
 /** The output of {@code list --history}. */
 record HistoryListing(CommandContext context, ExternalHistory history) {
@@ -41,7 +43,7 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
                 .positionOf(
                     history.locationOf(history.timeline().getWithCopies(start).orElseThrow()))
                 .orElseThrow();
-    RaftIndexOrder order = RaftIndexOrder.from(history, compared);
+    Finding order = RaftIndexOrder.check(history.address(), history.timeline(), compared);
 
     context.printData(json ? toJson(files, next) : text(files, next));
     if (history.timeline().known().stream().allMatch(file -> file.problem().isPresent())) {
@@ -57,7 +59,7 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
     }
     history.describeSingleSnapshot().ifPresent(context::note);
     history.describeIgnored().forEach(context::note);
-    order.warn(context);
+    order.warning().map(CheckTexts::of).ifPresent(context::warnOnce);
     context.note(
         "These snapshots are unverified: only their first bytes were read. To check the newest, run:"
             + CommandRenderer.of(context).line("verify"));

@@ -15,10 +15,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.options.SnapshotArgument;
+import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
-import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.KeyPrompt;
-import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -28,11 +27,12 @@ import vaultsnapshot.core.catalog.SpareKeyFolder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Creates a spare key. */
 @Command(
@@ -65,7 +65,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     requireDestination();
     try (TemporarySnapshot snapshot = TemporarySnapshot.fetch(context, chosen.value())) {
-      SpareKey spare = make(snapshot.read());
+      SpareKey spare = make(snapshot);
       String location = file.isPresent() ? write(file.get(), spare) : store(snapshot, spare);
       context.print("Stored the spare key as " + location);
       context.print(
@@ -100,12 +100,12 @@ public final class SpareKeyCommand implements Callable<Integer> {
     }
   }
 
-  private SpareKey make(SealedSnapshot sealed) throws IOException, InterruptedException {
+  private SpareKey make(TemporarySnapshot snapshot) throws IOException, InterruptedException {
+    SealedSnapshot sealed = snapshot.read();
     SpareKeyMaker.requireKms(sealed.seal());
-    SealKeyChange.warn(context, sealed.location(), sealed.seal());
-    try (SnapshotUnsealer unsealer = KeyDialog.unsealer(context, Optional.empty());
-        OpenSnapshot opened = unsealer.unsealWithSeal(sealed, KeyRequest.Owner.OBVIOUS);
-        SpareKeyMaker maker = new SpareKeyMaker(opened)) {
+    try (SnapshotGate gate = new SpareKeyOption().gate(context, Use.VERIFY);
+        CheckedSnapshot opened = gate.openWithSeal(snapshot, KeyRequest.Owner.OBVIOUS);
+        SpareKeyMaker maker = new SpareKeyMaker(opened.data())) {
       context.print(warning(maker.threshold(), sealed.takenAt()));
       return new KeyPrompt(
               context,

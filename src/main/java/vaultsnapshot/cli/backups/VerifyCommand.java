@@ -15,7 +15,6 @@ import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.ExternalHistory;
-import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotHistory;
@@ -42,10 +41,11 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Checks snapshots in S3 or in a file. */
 @Command(
@@ -270,17 +270,15 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private int decrypt() throws IOException, InterruptedException {
-    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
+    try (SnapshotGate gate = spareKey.gate(context, Use.VERIFY);
         TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value())) {
+      gate.checkTime(file.checks());
       SealedSnapshot sealed = file.read();
       maxAge.require(context, () -> Optional.of(file.takenAt(sealed)));
-      boolean isKeyDoubtful = SealKeyChange.warn(context, file.location(), sealed.seal());
-      try (OpenSnapshot opened =
-          withoutKms ? unsealer.unsealWithSpareKey(sealed) : unsealer.unseal(sealed)) {
-        RecordCheck records = RecordCheck.of(opened);
+      try (CheckedSnapshot opened = withoutKms ? gate.openWithSpareKey(file) : gate.open(file)) {
+        RecordCheck records = RecordCheck.of(opened.data());
         records.requireIntact();
-        new DecryptionReport(file.location(), records, opened.isAuthentic(), isKeyDoubtful)
-            .print(context, json);
+        new DecryptionReport(file.location(), records, opened.checks()).print(context, json);
       }
     }
     return ExitCode.SUCCESS;

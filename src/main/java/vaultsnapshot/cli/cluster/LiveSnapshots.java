@@ -19,8 +19,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /** Takes verified, current snapshots of the running cluster, and decrypts them. */
 public final class LiveSnapshots {
@@ -35,10 +34,10 @@ public final class LiveSnapshots {
    * caller closes the result.
    */
   public static OpenSnapshot open(
-      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotGate gate)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unseal(context, new PackedArchive(file::open), unsealer);
+    return unseal(new PackedArchive(file::open), gate);
   }
 
   /**
@@ -47,23 +46,20 @@ public final class LiveSnapshots {
    * suits callers that read it several times.
    */
   public static OpenSnapshot openUnpacked(
-      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotGate gate)
       throws IOException, InterruptedException {
     UnpackedArchive content = unpack(context, cluster, file);
-    return unseal(context, () -> content.open(_ -> {}, () -> {}), unsealer);
+    return unseal(() -> content.open(_ -> {}, () -> {}), gate);
   }
 
   /**
    * Decrypts a snapshot that was just taken of the running cluster, with that cluster's seal. The
    * caller closes the result.
    */
-  public static OpenSnapshot unseal(
-      CommandContext context, SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
+  public static OpenSnapshot unseal(SealedSnapshot.Archive archive, SnapshotGate gate)
       throws IOException, InterruptedException {
     try {
-      SealedSnapshot sealed = new SealedSnapshot(archive);
-      context.dialog().keyIsChecked(sealed.seal().keyId());
-      return unsealer.unsealWithSeal(sealed, KeyRequest.Owner.RUNNING_CLUSTER);
+      return gate.openFresh(new SealedSnapshot(archive));
     } catch (DamagedArchiveException damaged) {
       throw damaged.ofRunningCluster();
     }
@@ -74,11 +70,10 @@ public final class LiveSnapshots {
    * the data. Unlike {@link #open}, this can use a spare key instead of the cluster's seal.
    */
   public static OpenSnapshot read(
-      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotGate gate)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unsealer.unseal(
-        new SealedSnapshot(new PackedArchive(file::open)), KeyRequest.Owner.RUNNING_CLUSTER);
+    return gate.openFreshToRead(new SealedSnapshot(new PackedArchive(file::open)));
   }
 
   /**

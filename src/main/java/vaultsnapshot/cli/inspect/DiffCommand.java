@@ -53,10 +53,10 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.paths.Translation;
 import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 import vaultsnapshot.recovery.undo.SecretFields;
 
 /** Shows what differs between snapshots, or between a snapshot and the running cluster. */
@@ -137,14 +137,14 @@ public final class DiffCommand implements Callable<Integer> {
     }
     FutureTime.refuseAsStart(
         context, since.isPresent() ? "--since" : "FROM", from.orElseGet(this::typedSince));
-    try (SnapshotUnsealer unsealer = spareKey.unsealer(context)) {
+    try (SnapshotGate gate = spareKey.gate(context, Use.READ)) {
       if (since.isPresent()) {
-        return history(since.get(), unsealer);
+        return history(since.get(), gate);
       }
       Interval interval =
           to.isPresent()
-              ? betweenSnapshots(from.orElseThrow(), to.get(), unsealer)
-              : withCluster(from.orElseThrow(), unsealer);
+              ? betweenSnapshots(from.orElseThrow(), to.get(), gate)
+              : withCluster(from.orElseThrow(), gate);
       new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
           .printChanges(interval, from.orElseThrow());
       if (interval.diff().items().isEmpty() && SnapshotSelector.isByTime(from.orElseThrow())) {
@@ -162,7 +162,7 @@ public final class DiffCommand implements Callable<Integer> {
     return new Scope(FullPath.prefixOf(context.namespace()), paths);
   }
 
-  private Interval betweenSnapshots(String first, String second, SnapshotUnsealer unsealer)
+  private Interval betweenSnapshots(String first, String second, SnapshotGate gate)
       throws IOException, InterruptedException {
     // Resolve both arguments first, so that a wrong one fails before any download.
     try (SelectedSnapshot one = SnapshotSelector.select(context, first);
@@ -170,11 +170,11 @@ public final class DiffCommand implements Callable<Integer> {
       context.note("From: " + one.location());
       context.note("To:   " + other.location());
       try (TemporarySnapshot.Pair files = TemporarySnapshot.copyBoth(context, one, other)) {
-        SealedSnapshot before = files.first().read();
-        SealedSnapshot after = files.second().read();
-        boolean backwards = before.takenAt().isAfter(after.takenAt());
-        try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
-            OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {
+        TemporarySnapshot before = files.first().inPassing();
+        TemporarySnapshot after = files.second().inPassing();
+        boolean backwards = before.read().takenAt().isAfter(after.read().takenAt());
+        try (OpenSnapshot newer = gate.open(backwards ? before : after).data();
+            OpenSnapshot older = gate.openOlder(backwards ? after : before, newer).data()) {
           OpenSnapshot start =
               DamageWarning.checkSnapshot(context, one.location(), backwards ? newer : older);
           OpenSnapshot end =
@@ -195,7 +195,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
   }
 
-  private Interval withCluster(String first, SnapshotUnsealer unsealer)
+  private Interval withCluster(String first, SnapshotGate gate)
       throws IOException, InterruptedException {
     CatalogConnection.refuseVaultPath(context, first);
     try (VaultClient vault = ClusterLogin.connectWithRetries(context);
@@ -207,9 +207,9 @@ public final class DiffCommand implements Callable<Integer> {
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());
       context.note("To:   the running cluster at " + address);
-      try (OpenSnapshot current = LiveSnapshots.read(context, cluster, file, unsealer);
+      try (OpenSnapshot current = LiveSnapshots.read(context, cluster, file, gate);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), current)) {
+          OpenSnapshot older = gate.openOlder(fromFile.inPassing(), current).data()) {
         OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
         OpenSnapshot end = DamageWarning.checkCluster(context, current, start);
         SnapshotDiff diff = compare(start, end);
@@ -255,8 +255,7 @@ public final class DiffCommand implements Callable<Integer> {
    * Prints the changes between consecutive snapshots since {@code start}, and returns the exit
    * code.
    */
-  private int history(Instant start, SnapshotUnsealer unsealer)
-      throws IOException, InterruptedException {
+  private int history(Instant start, SnapshotGate gate) throws IOException, InterruptedException {
     List<Interval> intervals = new ArrayList<>();
     List<Entry> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
@@ -274,7 +273,7 @@ public final class DiffCommand implements Callable<Integer> {
           context.noteStep("Reading snapshot %d of %d.".formatted(i + 1, snapshots.size()));
           Optional<SnapshotWithFile> later = newer;
           try {
-            newer = Optional.of(open(downloads.fetch(entry), later, unsealer));
+            newer = Optional.of(open(downloads.fetch(entry), later, gate));
           } catch (DamagedArchiveException damaged) {
             context.note("Skipped %s. %s".formatted(entry.name(), damaged.getMessage()));
             leftOut.add(entry);
@@ -345,19 +344,20 @@ public final class DiffCommand implements Callable<Integer> {
   }
 
   private SnapshotWithFile open(
-      TemporarySnapshot file, Optional<SnapshotWithFile> newer, SnapshotUnsealer unsealer)
+      TemporarySnapshot file, Optional<SnapshotWithFile> newer, SnapshotGate gate)
       throws IOException, InterruptedException {
     if (newer.isEmpty()) {
       return SnapshotWithFile.of(
           file,
-          sealed -> DamageWarning.checkSnapshot(context, file.location(), unsealer.unseal(sealed)));
+          sealed ->
+              DamageWarning.checkSnapshot(context, file.location(), gate.open(sealed).data()));
     }
     OpenSnapshot previous = newer.get().snapshot();
     return SnapshotWithFile.of(
         file,
         sealed ->
             DamageWarning.checkNext(
-                context, file.location(), unsealer.unsealOlder(sealed, previous), previous));
+                context, file.location(), gate.openOlder(sealed, previous).data(), previous));
   }
 
   private Interval between(SnapshotWithFile start, SnapshotWithFile end)

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.inspect;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.trust.Neighbors;
 
 /**
  * Computes a snapshot's SHA-256 while a command reads it. The receipt has a hash too, but doesn't
@@ -49,6 +51,11 @@ record HashedSnapshot(SelectedSnapshot original, Consumer<String> onHash)
   @Override
   public Optional<Instant> storedAt() throws IOException, InterruptedException {
     return original.storedAt();
+  }
+
+  @Override
+  public Neighbors neighbors() {
+    return original.neighbors();
   }
 
   @Override

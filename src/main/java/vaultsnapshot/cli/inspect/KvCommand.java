@@ -62,7 +62,7 @@ public record KvCommand(CommandContext context) {
       throws IOException, InterruptedException {
     snapshot.warnAboutFiles(context, List.of(path));
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
+        OpenSnapshot opened = snapshot.open(context, file)) {
       String folder = SecretPath.strip(path);
       String prefix = opened.namespacePrefix(context.namespace(), folder + "/");
       String start = SecretPath.strip((folder + "/").substring(prefix.length()));
@@ -160,7 +160,7 @@ public record KvCommand(CommandContext context) {
       @Option(names = "--json", description = "The same as --format json.") boolean json)
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
+        OpenSnapshot opened = snapshot.open(context, file)) {
       String prefix = opened.namespacePrefix(context.namespace(), path);
       if (path.equals(prefix)) {
         throw new ExplainedException(

@@ -19,7 +19,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.inspect.usage.StorageUsage;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Shows what fills a cluster's storage. */
 @Command(
@@ -58,7 +59,7 @@ public final class UsageCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         StagedFile scratch = StagedFile.createIn(context.temporaryFolder())) {
-      StorageUsage usage = read(file.read(), scratch);
+      StorageUsage usage = read(file, scratch);
       if (json) {
         context.printData(
             RecordJson.print(
@@ -79,12 +80,15 @@ public final class UsageCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  private StorageUsage read(SealedSnapshot sealed, StagedFile scratch)
+  private StorageUsage read(TemporarySnapshot file, StagedFile scratch)
       throws IOException, InterruptedException {
     if (withoutKeys) {
-      return StorageUsage.of(sealed, scratch);
+      try (SnapshotGate gate = new SpareKeyOption().gate(context, Use.READ)) {
+        gate.checkTime(file.checks());
+      }
+      return StorageUsage.of(file.read(), scratch);
     }
-    try (OpenSnapshot snapshot = spareKey.unseal(context, sealed)) {
+    try (OpenSnapshot snapshot = spareKey.open(context, file)) {
       return StorageUsage.of(snapshot, scratch);
     }
   }

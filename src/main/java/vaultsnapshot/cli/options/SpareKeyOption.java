@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.cli.selection.KeyDialog;
+import vaultsnapshot.cli.selection.CheckPrompts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
+import vaultsnapshot.recovery.trust.Use;
 
 /** The option {@code --spare-key} of commands that decrypt a snapshot. */
 public class SpareKeyOption {
@@ -24,19 +25,16 @@ public class SpareKeyOption {
     return file;
   }
 
-  /**
-   * Returns an unsealer for the command's snapshots, which prompts for unseal keys as needed. The
-   * caller closes it.
-   */
-  public SnapshotUnsealer unsealer(CommandContext context) throws IOException {
-    return KeyDialog.unsealer(context, file);
+  /** Returns the gate through which the command opens its snapshots. The caller closes it. */
+  public SnapshotGate gate(CommandContext context, Use use) throws IOException {
+    return new CheckPrompts(context, use, /* mayAsk= */ true).gate(file);
   }
 
-  /** Decrypts a snapshot, for a command that reads only one. The caller closes the result. */
-  public OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
+  /** Opens a snapshot, for a command that only reads one. The caller closes the result. */
+  public OpenSnapshot open(CommandContext context, UntrustedSnapshot snapshot)
       throws IOException, InterruptedException {
-    try (SnapshotUnsealer unsealer = unsealer(context)) {
-      return unsealer.unseal(snapshot);
+    try (SnapshotGate gate = gate(context, Use.READ)) {
+      return gate.open(snapshot).data();
     }
   }
 }

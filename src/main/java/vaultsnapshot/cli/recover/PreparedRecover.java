@@ -16,6 +16,7 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.RecoverRun;
@@ -53,6 +54,10 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
             List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
             TimeWindow.UNLIMITED,
             plan()
+                .withNotices(
+                    inputs.access().gate().warningsAbout(file.checks()).stream()
+                        .filter(note -> note.is(Notice.UNPROVEN_CLUSTER_ID))
+                        .toList())
                 .withNotices(
                     inputs.declined().noticesFor(plan(), file.location(), inputs.takenAt())),
             downtime,

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PlanExecution;
@@ -29,6 +30,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.selection.CheckPrompts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
@@ -41,7 +43,8 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Writes secrets, keys, CAs and policies from a snapshot back to Vault. */
 @Command(
@@ -141,19 +144,19 @@ public final class RecoverCommand implements Callable<Integer> {
       planOptions.choosePlacement(
           context, Objects.requireNonNull(spec).commandLine().getParseResult());
       CommandContext text = runRecord.textContext();
+      Interaction interaction = planOptions.interaction(context, yes.isGiven(), pause);
+      CheckPrompts prompts =
+          new CheckPrompts(
+              text,
+              arguments.permissions().contains(Permission.WHOLE) ? Use.RECOVER_WHOLE : Use.RECOVER,
+              interaction.allows(Interaction.Question.OTHER_SEAL_KEY));
       try (VaultClient vault = planOptions.connect(text);
-          SnapshotUnsealer unsealer = snapshot.unsealer(text)) {
-        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, snapshot.file());
+          SnapshotGate gate = prompts.gate(snapshot.file())) {
+        ClusterAccess access = new ClusterAccess(text, input, vault, gate, snapshot.file());
         return recover(
                 arguments,
                 new PlanExecution(
-                    access,
-                    planOptions,
-                    pause,
-                    planOptions.interaction(context, yes.isGiven(), pause),
-                    saved,
-                    runRecord,
-                    listed.hints()))
+                    access, planOptions, pause, interaction, saved, runRecord, listed.hints()))
             ? ExitCode.SUCCESS
             : ExitCode.FAILED;
       } catch (ExplainedException refusal) {

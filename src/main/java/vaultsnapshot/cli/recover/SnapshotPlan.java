@@ -23,6 +23,8 @@ import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.trust.Check;
+import vaultsnapshot.recovery.trust.Result;
 import vaultsnapshot.recovery.undo.SecretFields;
 
 /** A decrypted snapshot, and the plan for recovering from it. */
@@ -53,7 +55,8 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
     return isEmpty()
         && plan.unchanged() > 0
         && plan.skipped().isEmpty()
-        && plan.notices().isEmpty();
+        && plan.notices().isEmpty()
+        && opened.file().checks().resultOf(Check.CLUSTER_KEYS) != Result.UNPROVEN_CLUSTER_ID;
   }
 
   /**

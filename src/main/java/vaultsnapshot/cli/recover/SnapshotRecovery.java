@@ -19,7 +19,6 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.Note;
@@ -34,7 +33,7 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /**
  * Plans and recovers from one snapshot at a time. On a terminal, it first offers {@code
@@ -85,6 +84,10 @@ record SnapshotRecovery(
     return execution.access();
   }
 
+  SnapshotGate gate() {
+    return access().gate();
+  }
+
   CommandContext context() {
     return execution.context();
   }
@@ -92,6 +95,7 @@ record SnapshotRecovery(
   SnapshotPlan plan(
       RecoveryRequest request, PathsLeftOut withheld, SnapshotWithFile opened, Origin origin)
       throws IOException, InterruptedException {
+    gate().compareId(opened.checked(), target.id());
     RecoverRun run =
         RecoverRun.planFor(
             new RecoverRun.Inputs(
@@ -104,7 +108,11 @@ record SnapshotRecovery(
                 ? request
                 : MovedExclusions.resolve(request, opened.snapshot()),
             withheld,
-            otherCluster(opened.snapshot()));
+            // The planner offers no pause for another cluster's snapshot.
+            gate().warningsAbout(opened.file().checks()).stream()
+                .filter(warning -> warning.is(Notice.OTHER_CLUSTER))
+                .toList());
+    compareKeys(opened);
     return new SnapshotPlan(opened, origin, run);
   }
 
@@ -116,13 +124,10 @@ record SnapshotRecovery(
       LaterEdits laterEdits,
       List<Hint> hints)
       throws IOException, InterruptedException {
-    PreparedRecover prepared =
-        prepare(
-            planned.with(withOptions(planned.run())),
-            older.isOffered(),
-            declined,
-            laterEdits,
-            hints);
+    SnapshotPlan offered = planned.with(withOptions(planned.run()));
+    // With more options, the plan may have needed the cluster's keys.
+    compareKeys(offered.opened());
+    PreparedRecover prepared = prepare(offered, older.isOffered(), declined, laterEdits, hints);
     RunResult result;
     if (execution.saved().isPresent()) {
       result = execution.run(prepared);
@@ -196,19 +201,11 @@ record SnapshotRecovery(
     return run;
   }
 
-  /**
-   * Returns a warning if the snapshot has another cluster ID than the running cluster. That is
-   * expected after a rebuild, but can also mean that the user has mixed up the settings of two
-   * clusters.
-   */
-  private List<Note> otherCluster(OpenSnapshot snapshot) throws IOException {
-    return snapshot.cluster().stream()
-        .filter(cluster ->
-            !target.id().isEmpty() && !Json.text(cluster, "id").equals(Optional.of(target.id())))
-        .map(cluster ->
-            Notice.OTHER_CLUSTER.note(
-                Json.text(cluster, "id").orElse(""), Json.text(cluster, "name").orElse("")))
-        .toList();
+  /** Compares the keys only if the plan has needed the cluster's, which takes an administrator. */
+  private void compareKeys(SnapshotWithFile opened) throws IOException, InterruptedException {
+    if (cluster.hasSnapshot()) {
+      gate().compareKeys(opened.checked(), cluster.run().snapshot());
+    }
   }
 
   private boolean wantsOldIds(RecoverRun run) throws IOException, InterruptedException {

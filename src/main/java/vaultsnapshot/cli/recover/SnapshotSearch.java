@@ -205,6 +205,7 @@ final class SnapshotSearch {
       }
       downloads.cancel();
       opened.file().hash(recovery.context());
+      recovery.gate().checkTime(opened.file().checks());
       if (isClusterOutdated) {
         // The search compares all candidates with one snapshot of the running cluster, which may be
         // outdated by now. Plan again with a fresh one, because this plan may be applied.

@@ -50,6 +50,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.trust.SameCluster;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
 /**
  * Runs {@code recover} on the chosen snapshot, and then on older snapshots as needed. {@link
@@ -126,6 +128,7 @@ final class SnapshotWalk implements AutoCloseable {
       strayExclusions.addAll(MovedExclusions.candidates(request));
     }
     try (TemporarySnapshot file = fetch()) {
+      recovery.gate().checkTime(file.checks());
       SealedSnapshot sealed = file.read();
       HeldVersionOffer held = new HeldVersionOffer(recovery, request, file, sealed.takenAt());
       option = optionAt(file);
@@ -133,10 +136,10 @@ final class SnapshotWalk implements AutoCloseable {
       if (shortcut.isPresent()) {
         return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
-      try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
+      try (OpenSnapshot snapshot = unsealOrAdvise(file, held)) {
         namespaces = snapshot.namespaces();
         if (context.history().address().isPresent() && maySearch()) {
-          sameCluster = Optional.of(new SameCluster(sealed, snapshot));
+          sameCluster = Optional.of(recovery.gate().searchFrom(sealed, snapshot));
         }
         request = new TranslationOffer(recovery.access(), mode, request).ask(snapshot);
         // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
@@ -152,16 +155,16 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private TemporarySnapshot fetch() throws IOException, InterruptedException {
-    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
-      context.note(TextKind.SOURCE, "Reading " + selected.location());
-      return TemporarySnapshot.copyAndHash(context, selected);
-    }
+    SelectedSnapshot selected = SnapshotSelector.select(context, argument);
+    context.note(TextKind.SOURCE, "Reading " + selected.location());
+    return TemporarySnapshot.owning(
+        selected, () -> TemporarySnapshot.copyAndHash(context, selected));
   }
 
-  private OpenSnapshot unsealOrAdvise(SealedSnapshot sealed, HeldVersionOffer held)
+  private OpenSnapshot unsealOrAdvise(TemporarySnapshot file, HeldVersionOffer held)
       throws IOException, InterruptedException {
     try {
-      return opener.unseal(sealed);
+      return opener.unseal(file);
     } catch (InputEndedException | UnavailableKeyException noKeys) {
       held.advise();
       throw noKeys;
@@ -364,11 +367,11 @@ final class SnapshotWalk implements AutoCloseable {
     return List.of(Hint.ofPlan("Reverts a change made %s.%s".formatted(period, advice)));
   }
 
-  private OpenSnapshot unsealSearched(SealedSnapshot sealed)
+  private OpenSnapshot unsealSearched(UntrustedSnapshot file)
       throws IOException, InterruptedException {
     return sameCluster.isPresent()
-        ? sameCluster.get().unseal(sealed, opener)
-        : opener.unseal(sealed);
+        ? sameCluster.get().open(file, opener.hasUsedCurrentKeys(), () -> opener.unseal(file))
+        : opener.unseal(file);
   }
 
   private void compareWithDeclined(SnapshotPlan seen) throws IOException, InterruptedException {
@@ -396,7 +399,7 @@ final class SnapshotWalk implements AutoCloseable {
       try (SnapshotWithFile opened =
           SnapshotWithFile.of(
               TemporarySnapshot.copy(context, history().select(next.get())),
-              sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
+              file -> recovery.gate().openForAdvice(file, seen.opened().snapshot()))) {
         return LaterEdits.between(
             plan(),
             recovery.plan(

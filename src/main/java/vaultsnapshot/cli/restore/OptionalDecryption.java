@@ -16,7 +16,6 @@ import vaultsnapshot.recovery.restore.Decrypted;
 import vaultsnapshot.recovery.restore.SkippedChecks;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -24,6 +23,9 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /**
  * Decrypts the snapshot and the cluster's current data if the unseal keys are available, so that
@@ -33,7 +35,8 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 final class OptionalDecryption implements AutoCloseable {
   private final CommandContext context;
   private final Asking asking;
-  private final SnapshotUnsealer unsealer;
+  private final SnapshotGate gate;
+  private final SnapshotChecks results;
   private final SkippedChecks checks = new SkippedChecks();
   private final OpenResources resources = new OpenResources();
 
@@ -52,17 +55,20 @@ final class OptionalDecryption implements AutoCloseable {
     REQUIRED
   }
 
-  OptionalDecryption(CommandContext context, Asking asking) {
+  OptionalDecryption(
+      CommandContext context, SnapshotGate ofCommand, SnapshotChecks results, Asking asking) {
+    this.results = results;
     this.context = context;
     this.asking = asking;
     KeyDialog dialog = new KeyDialog(context);
     // Don't look for spare keys. They only help if the KMS key is lost, and the snapshot then can't
     // be restored unchanged anyway.
-    this.unsealer =
-        new SnapshotUnsealer(
-            asking == Asking.REQUIRED ? dialog : new SkippableDialog(dialog),
-            _ -> new SpareKeySource.Found(List.of(), ""),
-            context.sealAccess());
+    this.gate =
+        ofCommand.using(
+            new SnapshotUnsealer(
+                asking == Asking.REQUIRED ? dialog : new SkippableDialog(dialog),
+                _ -> new SpareKeySource.Found(List.of(), ""),
+                context.sealAccess()));
   }
 
   Decrypted open(VaultSession cluster, SelectedSnapshot selected, ClusterComparison comparison)
@@ -70,9 +76,15 @@ final class OptionalDecryption implements AutoCloseable {
     Optional<OpenSnapshot> snapshot = openSnapshot(selected, comparison.origin().seal());
     Optional<Decrypted> both =
         snapshot.isPresent() && comparison.source() != ClusterComparison.Source.OTHER_CLUSTER
-            ? checks.attempt(() -> Decrypted.both(snapshot.get(), openCurrent(cluster)))
+            ? checks.attempt(() -> compare(snapshot.get(), openCurrent(cluster)))
             : Optional.empty();
     return both.orElseGet(() -> Decrypted.withoutCluster(snapshot, checks.reason()));
+  }
+
+  private Decrypted compare(OpenSnapshot snapshot, OpenSnapshot current)
+      throws IOException, InterruptedException {
+    return Decrypted.both(
+        snapshot, current, gate.compareKeys(new CheckedSnapshot(snapshot, results), current));
   }
 
   private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
@@ -84,7 +96,7 @@ final class OptionalDecryption implements AutoCloseable {
       checks.add(missing.get());
       return Optional.empty();
     }
-    Optional<SealedSnapshot> sealed = checks.attemptOnIncoming(() -> copy(selected));
+    Optional<TemporarySnapshot> sealed = checks.attemptOnIncoming(() -> copy(selected));
     if (sealed.isEmpty()) {
       return Optional.empty();
     }
@@ -100,7 +112,7 @@ final class OptionalDecryption implements AutoCloseable {
 
   private Optional<String> whyNoKey(Seal seal) throws DamagedArchiveException {
     if (!seal.hasEnteredKeys()) {
-      return unsealer.services().whyUnavailable(seal);
+      return gate.services().whyUnavailable(seal);
     }
     return asking == Asking.NEVER
         ? Optional.of(
@@ -109,14 +121,17 @@ final class OptionalDecryption implements AutoCloseable {
         : Optional.empty();
   }
 
-  private SealedSnapshot copy(SelectedSnapshot selected) throws IOException, InterruptedException {
-    TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
+  private TemporarySnapshot copy(SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    TemporarySnapshot file = TemporarySnapshot.copy(context, selected).continuing(results);
     resources.add(file::close);
-    return file.read();
+    // An unreadable snapshot must fail here, before the offer to enter its keys.
+    file.read();
+    return file;
   }
 
-  private OpenSnapshot unseal(SealedSnapshot sealed) throws IOException, InterruptedException {
-    OpenSnapshot snapshot = unsealer.unsealWithSeal(sealed, KeyRequest.Owner.SNAPSHOT);
+  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
+    OpenSnapshot snapshot = gate.openWithSeal(file, KeyRequest.Owner.SNAPSHOT).data();
     resources.add(snapshot::close);
     return snapshot;
   }
@@ -124,14 +139,14 @@ final class OptionalDecryption implements AutoCloseable {
   private OpenSnapshot openCurrent(VaultSession cluster) throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     resources.add(file);
-    OpenSnapshot current = LiveSnapshots.openUnpacked(context, cluster, file, unsealer);
+    OpenSnapshot current = LiveSnapshots.openUnpacked(context, cluster, file, gate);
     resources.add(current::close);
     return current;
   }
 
   @Override
   public void close() throws IOException {
-    unsealer.close();
+    gate.close();
     resources.close();
   }
 

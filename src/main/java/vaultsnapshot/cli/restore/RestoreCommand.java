@@ -16,6 +16,7 @@ import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.CheckPrompts;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -27,7 +28,8 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.restore.RestoreDamage;
 import vaultsnapshot.recovery.restore.check.OldCluster;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Restores a cluster from a snapshot. */
 @Command(
@@ -131,13 +133,14 @@ public final class RestoreCommand implements Callable<Integer> {
             decrypt,
             skipDamagedLeases,
             listAll);
-    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
+    try (SnapshotGate gate =
+            new CheckPrompts(context, Use.RESTORE, /* mayAsk= */ !dryRun).gate(spareKey.file());
         VaultClient vault = connect(argument);
         SelectedSnapshot snapshot =
             SnapshotSelector.select(context, argument, SnapshotSelector.Doubt.FAILS);
         RestorePreparation preparation =
-            RestorePreparation.begin(context, arguments, unsealer, vault, snapshot)) {
-      return new RestoreExecution(context, arguments, preparation.prepare()).run();
+            RestorePreparation.begin(context, arguments, gate, vault, snapshot)) {
+      return new RestoreExecution(context, arguments, gate, preparation.prepare()).run();
     }
   }
 

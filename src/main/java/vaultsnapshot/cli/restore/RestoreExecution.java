@@ -9,7 +9,6 @@ import java.util.function.Function;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.selection.DoubtfulTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -28,6 +27,7 @@ import vaultsnapshot.recovery.restore.consequences.Rotations;
 import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.TickGuard;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /**
  * Shows a restore's plan, asks for confirmation, backs up the current data, restores the snapshot,
@@ -38,6 +38,7 @@ final class RestoreExecution {
 
   private final CommandContext context;
   private final RestoreArguments arguments;
+  private final SnapshotGate gate;
   private final PreparedRestore prepared;
   private final RestorePlan plan;
   private final DamageTexts damageTexts;
@@ -48,7 +49,12 @@ final class RestoreExecution {
 
   private Optional<String> lastSnapshotStep = Optional.empty();
 
-  RestoreExecution(CommandContext context, RestoreArguments arguments, PreparedRestore prepared) {
+  RestoreExecution(
+      CommandContext context,
+      RestoreArguments arguments,
+      SnapshotGate gate,
+      PreparedRestore prepared) {
+    this.gate = gate;
     this.context = context;
     this.arguments = arguments;
     this.prepared = prepared;
@@ -100,7 +106,7 @@ final class RestoreExecution {
     if (prompts && rows + PROMPT_ROWS > layout.window().rows()) {
       context.print("\n" + RestoreTexts.recap(snapshot, takenAt, plan).stripTrailing());
     }
-    DoubtfulTime.warn(context, snapshot, plan.comparison().meta().index());
+    gate.checkTime(prepared.checks());
   }
 
   private RestoreResult backUpAndRestore(Optional<SafetyBackup> backup)

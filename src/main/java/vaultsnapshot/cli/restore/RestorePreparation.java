@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -39,7 +38,6 @@ import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.send.RestoreToken;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.Provenance;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
@@ -47,9 +45,10 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
+import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /**
  * Compares a snapshot with the cluster and plans its restore, without changing the cluster. The
@@ -59,10 +58,11 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 final class RestorePreparation implements AutoCloseable {
   private final CommandContext context;
   private final RestoreArguments arguments;
-  private final SnapshotUnsealer unsealer;
+  private final SnapshotGate gate;
   private final VaultSession cluster;
   private final SelectedSnapshot snapshot;
   private final VerifiedSnapshot verified;
+  private final SnapshotChecks checks;
 
   /** How the snapshot relates to the target. Decrypting the snapshot can correct it. */
   private ClusterComparison comparison;
@@ -72,25 +72,30 @@ final class RestorePreparation implements AutoCloseable {
   private RestorePreparation(
       CommandContext context,
       RestoreArguments arguments,
-      SnapshotUnsealer unsealer,
+      SnapshotGate gate,
       VaultSession cluster,
       SelectedSnapshot snapshot,
       VerifiedSnapshot verified,
       ClusterComparison comparison) {
     this.context = context;
     this.arguments = arguments;
-    this.unsealer = unsealer;
+    this.gate = gate;
     this.cluster = cluster;
     this.snapshot = snapshot;
     this.verified = verified;
     this.comparison = comparison;
+    this.checks =
+        new SnapshotChecks(snapshot.location(), verified.meta().index(), snapshot.neighbors());
+    // That warning follows the plan, so that it stays on the screen.
+    checks.postponeTime();
+    gate.acceptSealKey(comparison.target().seal());
   }
 
   /** Logs in, verifies the snapshot, and refuses a restore that can't work. It asks nothing. */
   static RestorePreparation begin(
       CommandContext context,
       RestoreArguments arguments,
-      SnapshotUnsealer unsealer,
+      SnapshotGate gate,
       VaultClient vault,
       SelectedSnapshot snapshot)
       throws IOException, InterruptedException {
@@ -117,7 +122,7 @@ final class RestorePreparation implements AutoCloseable {
             arguments.newCluster());
     comparison.requirePossible();
     return new RestorePreparation(
-        context, arguments, unsealer, cluster, snapshot, verified, comparison);
+        context, arguments, gate, cluster, snapshot, verified, comparison);
   }
 
   /** Asks for the keys and decisions that the plan needs, and makes the plan. */
@@ -146,7 +151,7 @@ final class RestorePreparation implements AutoCloseable {
   }
 
   private RestoreMethod chooseMethod(OldCluster oldCluster) {
-    SealServices services = unsealer.services();
+    SealServices services = gate.services();
     RestoreMethod method = RestoreMethod.choose(comparison, oldCluster, services::opens);
     return method == RestoreMethod.PLAIN
             && !comparison.newCluster()
@@ -180,8 +185,8 @@ final class RestorePreparation implements AutoCloseable {
    * the source cluster still runs.
    */
   private PreparedRestore preparePlain(OldCluster known) throws IOException, InterruptedException {
-    checkSealKey(snapshot.location(), comparison.origin().seal());
-    OptionalDecryption decryption = new OptionalDecryption(context, asking());
+    gate.checkSealKey(checks, comparison.origin().seal());
+    OptionalDecryption decryption = new OptionalDecryption(context, gate, checks, asking());
     resources.add(decryption::close);
     Decrypted data = decryption.open(cluster, snapshot, comparison);
     boolean wasMistaken =
@@ -194,7 +199,7 @@ final class RestorePreparation implements AutoCloseable {
       decryption.close();
       return prepareRewritten(oldCluster);
     }
-    SealServices services = unsealer.services();
+    SealServices services = gate.services();
     PlainRestore unchanged = plain(services, data.current().isPresent());
     RestoreDamage damage = RestoreDamage.find(data, arguments.skipDamagedLeases());
     damage.requireSafe(_ -> true);
@@ -209,7 +214,7 @@ final class RestorePreparation implements AutoCloseable {
       // need the disk space.
       decryption.close();
     }
-    return new PreparedRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
+    return new PreparedRestore(cluster, snapshot, checks, plan, damage, /* needsSpareKey= */ false);
   }
 
   /** Copies the entered keys, because the decrypted snapshot may be closed before the restore. */
@@ -273,17 +278,18 @@ final class RestorePreparation implements AutoCloseable {
       copyOrMove().requireTerminal();
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
-    TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
+    TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot).continuing(checks);
     resources.add(file::close);
-    OpenSnapshot source = unseal(file);
+    CheckedSnapshot opened = gate.open(file, KeyRequest.Owner.SNAPSHOT);
+    OpenSnapshot source = opened.data();
     resources.add(source::close);
     StagedFile current = StagedFile.createIn(context.temporaryFolder());
     resources.add(current);
     // The ID alone can show that a script must choose, before anyone enters the target's keys.
     identifySource(source, Optional.empty(), known);
-    OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, unsealer);
+    OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, gate);
     resources.add(target::close);
-    Decrypted whole = Decrypted.both(source, target);
+    Decrypted whole = Decrypted.both(source, target, gate.compareKeys(opened, target));
     comparison = comparison.with(source, whole.provenance());
     comparison.requireOtherCluster(known);
     if (comparison.requiresCopyOrMove(known)) {
@@ -305,26 +311,8 @@ final class RestorePreparation implements AutoCloseable {
             cluster.until(Deadlines.lookUp()).data("").ownToken().accessor());
     damage.requireSafe(rewritten.carriesRecord());
     RestorePlan plan = plan(oldCluster, rewritten, data);
-    boolean needsSpareKey =
-        unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey();
-    return new PreparedRestore(cluster, snapshot, plan, damage, needsSpareKey);
-  }
-
-  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
-    SealedSnapshot sealed = file.read();
-    checkSealKey(file.location(), sealed.seal());
-    return unsealer.unseal(sealed, KeyRequest.Owner.SNAPSHOT);
-  }
-
-  private void checkSealKey(String location, Seal seal) throws IOException, InterruptedException {
-    if (comparison.target().seal().hasKeyOf(seal)) {
-      return;
-    }
-    if (arguments.dryRun()) {
-      SealKeyChange.warn(context, location, seal);
-    } else {
-      SealKeyChange.confirm(context, location, seal);
-    }
+    boolean needsSpareKey = gate.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey();
+    return new PreparedRestore(cluster, snapshot, checks, plan, damage, needsSpareKey);
   }
 
   @Override

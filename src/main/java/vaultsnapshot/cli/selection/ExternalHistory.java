@@ -28,6 +28,9 @@ import vaultsnapshot.recovery.history.HistoryFile;
 import vaultsnapshot.recovery.history.LocalFolder;
 import vaultsnapshot.recovery.history.SnapshotFolder;
 import vaultsnapshot.recovery.history.Timeline;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.trust.RaftIndexOrder;
 
 /** Read-only access to the snapshots in the directory or S3 prefix that {@code --history} names. */
 public final class ExternalHistory implements SnapshotHistory {
@@ -256,7 +259,13 @@ public final class ExternalHistory implements SnapshotHistory {
 
   @Override
   public void requireOneCluster(int position) throws IOException, InterruptedException {
-    RaftIndexOrder.from(this, position).require(context);
+    Optional<Note> drop = RaftIndexOrder.check(address, timeline, position).warning();
+    if (drop.isPresent() && drop.get().is(Notice.SEVERAL_CLUSTERS)) {
+      throw new ExplainedException(
+          CheckTexts.severalClusters(
+              drop.get(), "A time could select the wrong cluster's snapshot. "));
+    }
+    drop.map(CheckTexts::of).ifPresent(context::warnOnce);
   }
 
   @Override

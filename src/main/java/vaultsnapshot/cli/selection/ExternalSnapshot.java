@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.recovery.trust.HistoryNeighbors;
+import vaultsnapshot.recovery.trust.Neighbors;
 
 /**
  * A snapshot in the history that {@code --history} names.
@@ -56,6 +59,15 @@ record ExternalSnapshot(ExternalHistory folder, SelectedSnapshot stored, Optiona
   @Override
   public Optional<SnapshotHistory> history() {
     return Optional.of(folder);
+  }
+
+  @Override
+  public Neighbors neighbors() {
+    return new HistoryNeighbors(
+        folder.address(),
+        folder.timeline(),
+        () -> folder.positionOf(location()),
+        file -> folder.select(folder.entryOf(file)).openArchive(Deadlines.lookUp()));
   }
 
   @Override

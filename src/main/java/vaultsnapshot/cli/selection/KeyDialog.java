@@ -1,16 +1,13 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
@@ -20,17 +17,6 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
  * prints its notices.
  */
 public record KeyDialog(CommandContext context) implements UnsealDialog {
-  /**
-   * Returns an unsealer that decrypts a command's snapshots, and prompts for keys when it needs
-   * them. The caller closes it.
-   *
-   * @param spareKey the spare key file to use instead of the spare keys in the S3 bucket
-   */
-  public static SnapshotUnsealer unsealer(CommandContext context, Optional<Path> spareKey)
-      throws InvalidInputException {
-    return new SnapshotUnsealer(
-        new KeyDialog(context), SpareKeySearch.of(context, spareKey), context.sealAccess());
-  }
 
   @Override
   public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
@@ -46,9 +32,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   @Override
   public void show(UnsealNotice notice) {
-    if (notice instanceof UnsealNotice.HasTwoKeys
-        || notice instanceof UnsealNotice.NotChecked
-        || notice instanceof UnsealNotice.UsesSpareKey
+    if (notice instanceof UnsealNotice.UsesSpareKey
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
       context.warn(text(notice));
     } else if (notice instanceof UnsealNotice.UsesServiceKey(String name)) {
@@ -61,13 +45,6 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
   private static String text(UnsealNotice notice) {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
-      case UnsealNotice.HasTwoKeys _ ->
-          "This snapshot was sealed with two different keys. That is normal if you changed the cluster's seal key before it was taken. If you didn't, the snapshot has been tampered with, so don't use it.";
-      case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Use the snapshot only if your cluster once had this seal."
-              .formatted(
-                  Printable.line(seal.type()),
-                  seal.keyId().isEmpty() ? "" : ", key '" + Printable.line(seal.keyId()) + "'");
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot from %s was sealed with different keys, so the CLI needs those keys too."
               .formatted(takenAt);

@@ -14,6 +14,7 @@ import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.recovery.trust.Neighbors;
 
 /**
  * The snapshot that a command reads: a local file, or one version of an object in S3. Each call of
@@ -75,6 +76,9 @@ public interface SelectedSnapshot extends AutoCloseable {
   default Optional<SnapshotHistory> history() {
     return Optional.empty();
   }
+
+  /** Returns what the snapshot's checks compare it with, as long as the snapshot is open. */
+  Neighbors neighbors();
 
   /** Opens the stored bytes. The caller closes the stream. */
   InputStream open(Instant deadline) throws IOException, InterruptedException;

@@ -62,7 +62,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         TemporarySnapshot copy = Task.await(download.copy());
         started.remove(entry);
         download.thread().close();
-        return copy;
+        return copy.inPassing();
       } catch (DamagedArchiveException damaged) {
         started.remove(entry);
         download.thread().close();
@@ -73,7 +73,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancel();
       }
     }
-    return TemporarySnapshot.copy(context, history.select(entry));
+    return TemporarySnapshot.copy(context, history.select(entry)).inPassing();
   }
 
   private void start(Entry next) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.trust.Neighbors;
 
 /** A snapshot in a local file. */
 public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
@@ -31,6 +32,11 @@ public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
   @Override
   public String title() {
     return path.getFileName().toString();
+  }
+
+  @Override
+  public Neighbors neighbors() {
+    return new Neighbors.None(Neighbors.Place.SINGLE_FILE);
   }
 
   @Override

@@ -3,7 +3,8 @@ package vaultsnapshot.cli.selection;
 import java.io.IOException;
 import java.time.Instant;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
 /**
  * An open snapshot and its temporary file, whose records stay encrypted. Closing this object closes
@@ -14,7 +15,7 @@ public record SnapshotWithFile(TemporarySnapshot file, OpenSnapshot snapshot)
   /** Decrypts a snapshot. */
   @FunctionalInterface
   public interface Unsealer {
-    OpenSnapshot unseal(SealedSnapshot sealed) throws IOException, InterruptedException;
+    OpenSnapshot unseal(UntrustedSnapshot file) throws IOException, InterruptedException;
   }
 
   /**
@@ -24,11 +25,15 @@ public record SnapshotWithFile(TemporarySnapshot file, OpenSnapshot snapshot)
   public static SnapshotWithFile of(TemporarySnapshot file, Unsealer unsealer)
       throws IOException, InterruptedException {
     try {
-      return new SnapshotWithFile(file, unsealer.unseal(file.read()));
+      return new SnapshotWithFile(file, unsealer.unseal(file));
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;
     }
+  }
+
+  public CheckedSnapshot checked() {
+    return new CheckedSnapshot(snapshot, file.checks());
   }
 
   public Instant takenAt() throws IOException, InterruptedException {

@@ -25,11 +25,14 @@ import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
 /** A verified and unpacked copy of a snapshot in a temporary file. Closing it deletes the file. */
-public final class TemporarySnapshot implements AutoCloseable {
+public final class TemporarySnapshot implements UntrustedSnapshot, AutoCloseable {
   private final StagedFile file;
   private final UnpackedArchive content;
   private final SelectedSnapshot original;
@@ -46,6 +49,9 @@ public final class TemporarySnapshot implements AutoCloseable {
   private final AtomicBoolean isProgressLineTaken = new AtomicBoolean();
 
   private Optional<String> sha256 = Optional.empty();
+  private Optional<SealedSnapshot> sealed = Optional.empty();
+  private SnapshotChecks checks;
+  private boolean closesOriginal;
 
   private TemporarySnapshot(
       StagedFile file,
@@ -58,17 +64,28 @@ public final class TemporarySnapshot implements AutoCloseable {
     this.original = original;
     this.source = source;
     this.progress = progress;
+    this.checks =
+        new SnapshotChecks(original.location(), content.raftIndex(), original.neighbors());
   }
 
-  /**
-   * Copies and verifies the snapshot that {@code argument} selects. Warns if its data may be older
-   * than the time in its name.
-   */
+  /** Copies and verifies the snapshot that {@code argument} selects. */
   public static TemporarySnapshot fetch(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
-      context.note("Snapshot: " + selected.location());
-      return copy(context, selected).checkTime(context);
+    SelectedSnapshot selected = SnapshotSelector.select(context, argument);
+    context.note("Snapshot: " + selected.location());
+    return owning(selected, () -> copy(context, selected));
+  }
+
+  /** Makes a copy that keeps its original's connection for the checks, and closes it at the end. */
+  public static TemporarySnapshot owning(SelectedSnapshot selected, Task<TemporarySnapshot> copying)
+      throws IOException, InterruptedException {
+    try {
+      TemporarySnapshot copy = copying.run();
+      copy.closesOriginal = true;
+      return copy;
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      selected.close();
+      throw failure;
     }
   }
 
@@ -78,17 +95,14 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context, UnaryOperator.identity());
   }
 
-  /**
-   * Copies and verifies a snapshot, and computes its {@link #sha256}, which a plan needs. Warns if
-   * the snapshot's data may be older than the time in its name.
-   */
+  /** Copies and verifies a snapshot, and computes its {@link #sha256}, which a plan needs. */
   public static TemporarySnapshot copyAndHash(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     MessageDigest digest = Sha256.newDigest();
     TemporarySnapshot copy =
         copy(context, selected, context, archive -> new DigestInputStream(archive, digest));
     copy.sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
-    return copy.checkTime(context);
+    return copy;
   }
 
   /** Copies and verifies a snapshot without showing the progress. */
@@ -98,9 +112,8 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   /**
-   * Computes the snapshot's SHA-256 by reading the original file or S3 object again, and warns if
-   * its data may be older than the time in its name. Does nothing if the hash is already known, as
-   * after {@link #copyAndHash}.
+   * Computes the snapshot's SHA-256 by reading the original file or S3 object again. Does nothing
+   * if the hash is already known, as after {@link #copyAndHash}.
    */
   public void hash(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
@@ -111,23 +124,24 @@ public final class TemporarySnapshot implements AutoCloseable {
           archive ->
               archive.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest)));
       sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
-      checkTime(context);
     }
   }
 
-  /**
-   * Warns if the snapshot's data may be older than the time in its name. Runs only for a snapshot
-   * that the command uses, not for each snapshot that a search reads.
-   */
-  private TemporarySnapshot checkTime(CommandContext context)
-      throws IOException, InterruptedException {
-    try {
-      DoubtfulTime.warn(context, original, content.raftIndex());
-      return this;
-    } catch (InterruptedException interrupted) {
-      close();
-      throw interrupted;
-    }
+  @Override
+  public SnapshotChecks checks() {
+    return checks;
+  }
+
+  /** Marks a snapshot that a command reads on its way to another, so its time needs no check. */
+  public TemporarySnapshot inPassing() {
+    checks.postponeTime();
+    return this;
+  }
+
+  /** Continues the checks that a command began before it made this copy. */
+  public TemporarySnapshot continuing(SnapshotChecks begun) {
+    checks = begun;
+    return this;
   }
 
   public String sha256() {
@@ -243,8 +257,12 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   /** Returns the snapshot, not yet decrypted. Later passes over its entries show their progress. */
+  @Override
   public SealedSnapshot read() throws IOException {
-    return new SealedSnapshot(this::openPass, source);
+    if (sealed.isEmpty()) {
+      sealed = Optional.of(new SealedSnapshot(this::openPass, source));
+    }
+    return sealed.get();
   }
 
   private ArchiveContent openPass() {
@@ -278,6 +296,9 @@ public final class TemporarySnapshot implements AutoCloseable {
   @Override
   public void close() throws IOException {
     progress.clear();
+    if (closesOriginal) {
+      original.close();
+    }
     file.close();
   }
 }

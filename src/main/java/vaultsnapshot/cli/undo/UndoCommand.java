@@ -50,7 +50,8 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** Reverts the changes between two snapshots, and keeps later work. */
 @Command(
@@ -164,8 +165,8 @@ public final class UndoCommand implements Callable<Integer> {
           context, Objects.requireNonNull(spec).commandLine().getParseResult());
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
-          SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
-        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, Optional.empty());
+          SnapshotGate gate = new SpareKeyOption().gate(text, Use.UNDO)) {
+        ClusterAccess access = new ClusterAccess(text, input, vault, gate, Optional.empty());
         PlanExecution execution =
             new PlanExecution(
                 access, planOptions, pause, interaction(), saved, runRecord, listed.hints());

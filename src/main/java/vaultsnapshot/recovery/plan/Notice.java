@@ -22,6 +22,31 @@ public enum Notice implements Note.Code {
   OTHER_CLUSTER,
   /** The snapshot has the cluster's ID, but none of its keys. */
   UNPROVEN_CLUSTER_ID,
+  /** The snapshot's checksums have another seal key than its root key. */
+  TWO_SEAL_KEYS,
+  /** The snapshot's checksums can't be checked. The values are its seal's type and key ID. */
+  SEAL_KEY_UNAVAILABLE,
+  SPARE_KEY_USED,
+  /**
+   * The values are the snapshot's seal key, another snapshot, its key, and whether both are in S3.
+   */
+  OTHER_SEAL_KEY,
+  /**
+   * The values are the snapshot's seal key, the unreadable snapshot (empty for a listing), and the
+   * error.
+   */
+  SEAL_KEY_NOT_COMPARED,
+  /** The values are the snapshot's seal key, and whether the snapshot is in S3. */
+  SEAL_KEY_UNCONFIRMED,
+  /** The values are the snapshot, its Raft index, the previous snapshot, and its higher index. */
+  DOUBTFUL_TIME,
+  /**
+   * A history's Raft index drops once. The values are those of {@link #DOUBTFUL_TIME}, the history
+   * and its folder.
+   */
+  RAFT_INDEX_DROPS,
+  /** A history's Raft index drops repeatedly. The values are as for a single drop. */
+  SEVERAL_CLUSTERS,
   /**
    * A later snapshot has a more recent copy of a deleted mount or transit key than the plan
    * recovers. The note's path is that mount or key, and its value is the last snapshot that

@@ -26,7 +26,6 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
@@ -140,10 +139,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
             MissingRestrictions.find(
                 changes, new SnapshotMounts(source), inputs.cluster().run().mounts()));
       }
-      if (inputs.cluster().hasSnapshot()
-          && Provenance.of(source, inputs.cluster().run().snapshot()).hasUnprovenId()) {
-        warnings.add(Notice.UNPROVEN_CLUSTER_ID.note());
-      }
+
       return new RecoverRun(inputs, request, withheld, notices, source, plan, warnings);
     } finally {
       inputs.listener().compared();

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.restore;
 
-import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.Provenance;
@@ -20,9 +19,7 @@ public record Decrypted(
     Optional<Provenance> provenance,
     Optional<String> problem) {
 
-  /** Compares the keys of both snapshots. */
-  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot current) throws IOException {
-    Provenance provenance = Provenance.of(snapshot, current);
+  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot current, Provenance provenance) {
     return new Decrypted(
         Optional.of(provenance.isAuthentic() ? snapshot.asAuthentic() : snapshot),
         Optional.of(current),

@@ -12,6 +12,10 @@ public enum Authenticity {
    * checksums with a key of their own, so that proves nothing unless the key is the cluster's.
    */
   SECOND_KEY,
-  /** The checksums prove nothing, as when a spare key opened the snapshot or its seal is gone. */
+  /** A spare key opened the snapshot, and can't decrypt its checksums. */
+  SPARE_KEY,
+  /**
+   * The checksums prove nothing, because their seal key is gone or isn't known to be the cluster's.
+   */
   UNCHECKED
 }

@@ -324,7 +324,7 @@ public final class SealedSnapshot {
     KeyMaterial material =
         new KeyMaterial(
             SealKeys.unavailable(seal(), sealOfChecksums()), storedForm(rootKey), keyring);
-    return new OpenSnapshot(archive, entries, material, Authenticity.UNCHECKED);
+    return new OpenSnapshot(archive, entries, material, Authenticity.SPARE_KEY);
   }
 
   /**

@@ -57,6 +57,9 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * copies what it needs from the later snapshot, so only the earlier one must stay open.
  */
 public final class Incident {
+  public static final String OTHER_CLUSTER =
+      "At least one of the snapshots comes from another cluster. 'undo' works only in the snapshots' own cluster. Check VAULT_ADDR and the snapshots you specified.";
+
   private final SnapshotMounts older;
   private final RecordNames names;
   private final Scope scope;
@@ -147,8 +150,7 @@ public final class Incident {
 
   private void requireSameCluster(OpenSnapshot other) throws IOException {
     if (!older.snapshot().clusterId().equals(other.clusterId())) {
-      throw new ExplainedException(
-          "At least one of the snapshots comes from another cluster. 'undo' works only in the snapshots' own cluster. Check VAULT_ADDR and the snapshots you specified.");
+      throw new ExplainedException(OTHER_CLUSTER);
     }
   }
 

@@ -20,7 +20,8 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 
@@ -41,10 +42,10 @@ final class ClusterAccessTest {
     try (FakeVault first = FakeVault.start().asSealed();
         FakeVault second = FakeVault.startLeader();
         TestVaultClient vault = TestVaultClient.of(first.address(), second.address());
-        SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context)) {
+        SnapshotGate gate = new SpareKeyOption().gate(context, Use.RECOVER)) {
       ClusterAccess access =
           new ClusterAccess(
-              context, new ScriptInput(context.in()), vault.client(), unsealer, Optional.empty());
+              context, new ScriptInput(context.in()), vault.client(), gate, Optional.empty());
       assertThat(access.describe().address()).isEqualTo(second.address().toString());
 
       second.asSealed();
@@ -60,7 +61,7 @@ final class ClusterAccessTest {
     try (RefusingPort leader = new RefusingPort();
         FakeVault standby = FakeVault.start().asStandbyOf(leader.address());
         TestVaultClient vault = TestVaultClient.of(standby.address());
-        SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context)) {
+        SnapshotGate gate = new SpareKeyOption().gate(context, Use.RECOVER)) {
       standby.answer(
           "/v1/sys/storage/raft/configuration", FakeVault.error(403, "permission denied"));
       standby.answer(
@@ -71,7 +72,7 @@ final class ClusterAccessTest {
           FakeVault.json(200, "{\"data\":{\"capabilities\":[\"root\"]}}"));
       ClusterAccess access =
           new ClusterAccess(
-              context, new ScriptInput(context.in()), vault.client(), unsealer, Optional.empty());
+              context, new ScriptInput(context.in()), vault.client(), gate, Optional.empty());
       PlannedChange overwrite =
           Difference.of(Difference.State.LOSES_VALUE, List.of())
               .asChange(new FullPath("kv/a"), Optional.empty(), /* pause= */ false);

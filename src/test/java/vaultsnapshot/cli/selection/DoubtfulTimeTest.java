@@ -16,6 +16,9 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
 
 /** A real S3 can't be told when it stored an object. */
 final class DoubtfulTimeTest {
@@ -111,7 +114,11 @@ final class DoubtfulTimeTest {
             Map.of(), InputStream.nullInputStream(), stream, stream, false, InstantSource.system());
     CatalogConnection store =
         new CatalogConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3());
-    DoubtfulTime.warn(context, SnapshotInBucket.select(store, key), indexInArchive);
+    try (SnapshotGate gate =
+        new CheckPrompts(context, Use.READ, /* mayAsk= */ false).gate(Optional.empty())) {
+      gate.checkTime(
+          new SnapshotChecks(key, indexInArchive, SnapshotInBucket.select(store, key).neighbors()));
+    }
     return text.toString(UTF_8);
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Problems;
@@ -49,6 +50,16 @@ public final class NoticeTexts {
               .formatted(note.value(1), note.value(0));
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
+      case TWO_SEAL_KEYS,
+          SEAL_KEY_UNAVAILABLE,
+          SPARE_KEY_USED,
+          OTHER_SEAL_KEY,
+          SEAL_KEY_NOT_COMPARED,
+          SEAL_KEY_UNCONFIRMED,
+          DOUBTFUL_TIME,
+          RAFT_INDEX_DROPS,
+          SEVERAL_CLUSTERS ->
+          CheckTexts.of(note.note());
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(

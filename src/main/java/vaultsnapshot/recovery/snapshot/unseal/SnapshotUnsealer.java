@@ -123,13 +123,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
                   .formatted(snapshot.location(), seal.type());
       throw new UnavailableKeyException(Printable.line(what) + failure.getMessage(), failure);
     }
-    if (owner == Owner.RUNNING_CLUSTER) {
-      return opened.asAuthentic();
-    }
-    if (!opened.isAuthentic()) {
-      dialog.show(new UnsealNotice.HasTwoKeys());
-    }
-    return opened;
+    return owner == Owner.RUNNING_CLUSTER ? opened.asAuthentic() : opened;
   }
 
   /**
@@ -156,8 +150,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
    * works even after a rekey.
    *
    * <p>If the older snapshot was sealed with a former static seal key, {@link #unsealOlder} prompts
-   * for that key to check for tampering. This method only warns, because the prompt would consume a
-   * line that a script pipes to {@code recover} as the answer to another question.
+   * for that key to check for tampering. This method leaves it unchecked, because the prompt would
+   * consume a line that a script pipes to {@code recover} as the answer to another question.
    *
    * @return a snapshot that is the cluster's {@linkplain Provenance.Verdict#OWN own}
    * @throws OtherClusterException if the current keyring doesn't decrypt the older snapshot
@@ -202,7 +196,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       }
       return unsealWith(older, current, false);
     }
-    dialog.show(new UnsealNotice.NotChecked(older.seal()));
+
     return opened;
   }
 
@@ -210,9 +204,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       throws IOException, InterruptedException {
     byte[] key = entered.staticKey(older, older.staticKeyIds().getLast(), Owner.SNAPSHOT);
     try {
-      OpenSnapshot opened = older.unsealWith(current, SealKeyUnwrapper.of(key));
-      dialog.show(new UnsealNotice.HasTwoKeys());
-      return opened;
+      return older.unsealWith(current, SealKeyUnwrapper.of(key));
     } finally {
       Arrays.fill(key, (byte) 0);
     }

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot.unseal;
 
 import java.time.Instant;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** A message for the user about how a snapshot was decrypted. */
 public sealed interface UnsealNotice {
@@ -11,18 +10,6 @@ public sealed interface UnsealNotice {
    * snapshot, which could be forged, so the user must check that it is the cluster's key.
    */
   record UsesServiceKey(String name) implements UnsealNotice {}
-
-  /**
-   * The snapshot's checksums are sealed with a different key than its root key. Either the
-   * cluster's seal key was changed before the snapshot was taken, or the snapshot is forged.
-   */
-  record HasTwoKeys() implements UnsealNotice {}
-
-  /**
-   * An older snapshot was decrypted with a newer snapshot's keyring, but can't be checked for
-   * tampering, because the older snapshot's seal key is unavailable.
-   */
-  record NotChecked(Seal seal) implements UnsealNotice {}
 
   /**
    * A newer snapshot's keyring doesn't decrypt an older snapshot, so the older snapshot's own seal

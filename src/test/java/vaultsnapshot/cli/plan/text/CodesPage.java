@@ -43,6 +43,13 @@ final class CodesPage {
               "Vault still has version VERSION, from before the snapshot"),
           entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
+          entry(
+              Notice.OTHER_SEAL_KEY,
+              "The snapshot has the seal key KEY, but SNAPSHOT has OTHER_KEY"),
+          entry(
+              Notice.SEAL_KEY_NOT_COMPARED,
+              "The snapshot's seal key KEY couldn't be compared with that of earlier snapshots"),
+          entry(Notice.SEAL_KEY_UNCONFIRMED, "No earlier snapshot in S3 confirms the seal key KEY"),
           entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
           entry(
               Problem.IS_NAMESPACE,

@@ -77,6 +77,12 @@ record SampleValues(List<String> names) {
           case "mount-type-changed" -> "OLD_TYPE NEW_TYPE";
           case "token-policy-changes", "token-loses-policy", "token-gains-denial" -> "POLICY";
           case "server-upgraded" -> "OLD_VERSION NEW_VERSION";
+          case "seal-key-unavailable" -> "TYPE KEY";
+          case "other-seal-key" -> "KEY SNAPSHOT OTHER_KEY true";
+          case "seal-key-not-compared" -> "KEY SNAPSHOT MESSAGE";
+          case "seal-key-unconfirmed" -> "KEY true";
+          case "doubtful-time", "raft-index-drops", "several-clusters" ->
+              "SNAPSHOT INDEX EARLIER_SNAPSHOT HIGHER_INDEX HISTORY FOLDER/";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
           case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
           case "version-chosen-by-date" -> "VERSION TIME";

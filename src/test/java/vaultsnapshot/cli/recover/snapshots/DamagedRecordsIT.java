@@ -35,6 +35,7 @@ import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -215,7 +216,7 @@ final class DamagedRecordsIT {
   void targetsRootTokenIsNotKeptWithoutItsLease() throws Exception {
     try (OpenSnapshot source = open(healthy);
         OpenSnapshot target = open(withBadLeases)) {
-      Decrypted data = Decrypted.both(source, target);
+      Decrypted data = Decrypted.both(source, target, Provenance.of(source, target));
       OpenSnapshot kept = RestoreDamage.find(data, false).readable(data).current().orElseThrow();
 
       assertThat(RootTokens.in(kept)).hasSize(RootTokens.in(target).size() - 2);
@@ -390,7 +391,8 @@ final class DamagedRecordsIT {
         OpenSnapshot target = open(healthy)) {
       Files.delete(file);
 
-      RestoreDamage damage = RestoreDamage.find(Decrypted.both(source, target), false);
+      RestoreDamage damage =
+          RestoreDamage.find(Decrypted.both(source, target, Provenance.of(source, target)), false);
 
       damage.requireSafe(_ -> true);
       assertThat(damage.snapshot()).isEmpty();

@@ -94,19 +94,17 @@ final class SnapshotUnsealerTest {
     assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isFalse();
 
     assertThat(user.notices)
-        .containsExactly(
-            new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"),
-            new UnsealNotice.NotChecked(older.seal()),
-            new UnsealNotice.NotChecked(older.seal()));
+        .containsExactly(new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"));
   }
 
   @Test
   void recoverIsNotAskedForAFormerKey() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
 
-    unsealer.unsealWith(older, afterRotation(older));
+    assertThat(unsealer.unsealWith(older, afterRotation(older)).authenticity())
+        .isEqualTo(Authenticity.UNCHECKED);
 
-    assertThat(user.notices).containsExactly(new UnsealNotice.NotChecked(older.seal()));
+    assertThat(user.notices).isEmpty();
   }
 
   /** Opens the cluster after it got other unseal keys, which leaves its keyring as it is. */

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot.unseal;
+package vaultsnapshot.recovery.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
-final class EarlierKeysTest {
+final class BucketNeighborsTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();
 
   @Test
@@ -25,10 +25,8 @@ final class EarlierKeysTest {
     ListedSnapshot alsoForged = snapshot("01T00", "09T07");
 
     assertThat(
-            new EarlierKeys(bucket.catalog())
-                .witnesses(
-                    List.of(today, yesterday, forged, alsoForged),
-                    "s3://bucket/" + forged.name().key()))
+            BucketNeighbors.choose(
+                bucket.catalog(), List.of(today, yesterday, forged, alsoForged), forged.name()))
         .containsExactly(alsoForged, yesterday);
   }
 
@@ -37,11 +35,12 @@ final class EarlierKeysTest {
     byte[] forged = OpenableSnapshots.read("awskms.snap");
     store("08T06", OpenableSnapshots.read("vault-1.15.3-awskms.snap"));
     store("09T07", new byte[1]);
-    String location = "s3://bucket/" + store("09T08", forged);
+    SnapshotName name = bucket.catalog().name(store("09T08", forged)).orElseThrow();
+    Neighbors neighbors =
+        new BucketNeighbors(bucket::catalog, name, bucket.catalog().find(name).orElseThrow());
     Seal seal = OpenableSnapshots.sealed(forged).seal();
 
-    assertThat(new EarlierKeys(bucket.catalog()).compare(location, seal))
-        .isInstanceOf(EarlierKeys.OtherKey.class);
+    assertThat(new SealKeyCheck(seal, neighbors).run().result()).isEqualTo(Result.OTHER_KMS_KEY);
   }
 
   private String store(String time, byte[] content) {

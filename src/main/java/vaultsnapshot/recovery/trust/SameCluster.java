@@ -1,11 +1,10 @@
-package vaultsnapshot.cli.recover;
+package vaultsnapshot.recovery.trust;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -15,13 +14,15 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  * Keeps a search of {@code --history} to the cluster of its first snapshot. Several clusters may
  * share a folder and even a seal key, and only decryption shows a snapshot's cluster ID.
  */
-final class SameCluster implements AutoCloseable {
+public final class SameCluster implements AutoCloseable {
+  private final Reactions reactions;
   private final Seal seal;
   private final Optional<String> clusterId;
   private final List<byte[]> keys;
 
-  SameCluster(SealedSnapshot sealed, OpenSnapshot first) throws IOException {
-    this.seal = sealed.seal();
+  SameCluster(Reactions reactions, Seal seal, OpenSnapshot first) throws IOException {
+    this.reactions = reactions;
+    this.seal = seal;
     this.clusterId = first.clusterId();
     this.keys = first.unsealKeys().stream().map(byte[]::clone).toList();
   }
@@ -29,21 +30,21 @@ final class SameCluster implements AutoCloseable {
   /**
    * Decrypts a searched snapshot, or fails with the reason to skip it. Never asks for another
    * cluster's keys.
+   *
+   * @param usesCurrentKeys whether {@code opener} uses the running cluster's keyring, which also
+   *     opens snapshots from before a rekey, and no other cluster's
    */
-  OpenSnapshot unseal(SealedSnapshot sealed, SnapshotOpener opener)
+  public OpenSnapshot open(
+      UntrustedSnapshot file, boolean usesCurrentKeys, Task<OpenSnapshot> opener)
       throws IOException, InterruptedException {
-    // The running cluster's keyring also opens snapshots from before a rekey, and the opener then
-    // skips all others.
-    if (!opener.hasUsedCurrentKeys() && !hasSameKeys(sealed)) {
-      throw skip(
-          sealed,
-          "It has other keys than the first snapshot, so it is from another cluster, or from before the keys were changed.");
+    if (!usesCurrentKeys && !hasSameKeys(file.read())) {
+      report(file, Result.OTHER_KEYS_THAN_FIRST);
     }
-    OpenSnapshot opened = opener.unseal(sealed);
+    OpenSnapshot opened = opener.run();
     try {
-      if (!opened.clusterId().equals(clusterId)) {
-        throw skip(sealed, "It has another cluster ID than the first snapshot.");
-      }
+      report(
+          file,
+          opened.clusterId().equals(clusterId) ? Result.LIKE_FIRST : Result.OTHER_ID_THAN_FIRST);
       return opened;
     } catch (IOException failure) {
       opened.close();
@@ -63,9 +64,9 @@ final class SameCluster implements AutoCloseable {
     }
   }
 
-  private static ExplainedException skip(SealedSnapshot sealed, String reason) {
-    return new ExplainedException(
-        reason + " To use it anyway, add --snapshot " + SafeText.word(sealed.location()));
+  private void report(UntrustedSnapshot file, Result result)
+      throws IOException, InterruptedException {
+    reactions.apply(file.checks(), Check.SEARCH, new Finding(result));
   }
 
   @Override

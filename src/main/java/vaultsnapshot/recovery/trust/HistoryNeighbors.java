@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.selection;
+package vaultsnapshot.recovery.trust;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,25 +11,57 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.history.HistoryAddress;
 import vaultsnapshot.recovery.history.HistoryFile;
+import vaultsnapshot.recovery.history.Timeline;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
- * Chooses the snapshots in a history whose seal keys another snapshot's key is compared with, as
- * {@code EarlierKeys} does for this program's backups.
+ * The other files in the folder that {@code --history} names.
+ *
+ * @param positionInHistory finds the snapshot in the timeline, which lists the folder
  */
-record SealWitnesses(ExternalHistory history) {
+public record HistoryNeighbors(
+    HistoryAddress address,
+    Timeline timeline,
+    Task<OptionalInt> positionInHistory,
+    Archives archives)
+    implements Neighbors {
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
-  List<HistoryFile> of(String location) throws IOException, InterruptedException {
-    OptionalInt position = history.positionOf(location);
+  /** Opens the archive in one of the history's files. */
+  @FunctionalInterface
+  public interface Archives {
+    InputStream open(HistoryFile file) throws IOException, InterruptedException;
+  }
+
+  @Override
+  public Place place() {
+    return address.isInS3() ? Place.BUCKET : Place.DIRECTORY;
+  }
+
+  @Override
+  public Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
+    OptionalInt position = positionInHistory.run();
+    return position.isPresent()
+        ? RaftIndexOrder.check(address, timeline, position.getAsInt())
+        : Finding.NOT_RUN;
+  }
+
+  @Override
+  public List<Witness> witnesses() throws IOException, InterruptedException {
+    return choose().stream().map(file -> new Witness(file.name(), () -> readSeal(file))).toList();
+  }
+
+  private List<HistoryFile> choose() throws IOException, InterruptedException {
+    OptionalInt position = positionInHistory.run();
     if (position.isEmpty()) {
       return List.of();
     }
-    HistoryFile checked = history.timeline().get(position.getAsInt()).orElseThrow();
-    return history.address().isInS3()
+    HistoryFile checked = timeline.get(position.getAsInt()).orElseThrow();
+    return address.isInS3()
         ? storedEarlier(checked, position.getAsInt())
         : neighbors(position.getAsInt());
   }
@@ -44,7 +76,7 @@ record SealWitnesses(ExternalHistory history) {
       // The timeline reads files in the order of S3's times, so the first that qualifies is the
       // last one stored.
       for (int position = start + 1;
-          witness.isEmpty() && history.timeline().get(position).isPresent();
+          witness.isEmpty() && timeline.get(position).isPresent();
           position++) {
         witness = lastStored(checked, limit);
       }
@@ -56,7 +88,7 @@ record SealWitnesses(ExternalHistory history) {
   private Optional<HistoryFile> lastStored(HistoryFile checked, Instant limit) {
     // A snapshot's own copy can't confirm its key.
     List<HistoryFile> earlier =
-        history.timeline().known().stream()
+        timeline.known().stream()
             .filter(file -> file.problem().isEmpty() && !file.storedAt().isAfter(limit))
             .filter(file -> !file.equals(checked) && !file.isCopyOf(checked))
             .toList();
@@ -72,9 +104,9 @@ record SealWitnesses(ExternalHistory history) {
     List<HistoryFile> neighbors = new ArrayList<>();
     for (int step : List.of(1, -1)) {
       for (int other = position + step;
-          other >= 0 && history.timeline().get(other).isPresent();
+          other >= 0 && timeline.get(other).isPresent();
           other += step) {
-        HistoryFile file = history.timeline().get(other).orElseThrow();
+        HistoryFile file = timeline.get(other).orElseThrow();
         if (file.isSelectable()) {
           neighbors.add(file);
           break;
@@ -84,9 +116,8 @@ record SealWitnesses(ExternalHistory history) {
     return neighbors;
   }
 
-  Seal readSeal(HistoryFile witness) throws IOException, InterruptedException {
-    try (InputStream archive =
-        history.select(history.entryOf(witness)).openArchive(Deadlines.lookUp())) {
+  private Seal readSeal(HistoryFile witness) throws IOException, InterruptedException {
+    try (InputStream archive = archives.open(witness)) {
       return SnapshotOrigin.readBeginning(archive).seal();
     }
   }

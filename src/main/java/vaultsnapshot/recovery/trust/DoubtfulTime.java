@@ -1,10 +1,7 @@
-package vaultsnapshot.cli.selection;
+package vaultsnapshot.recovery.trust;
 
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalInt;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -12,13 +9,14 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.recovery.plan.Notice;
 
 /**
  * Detects an old snapshot that was copied to a newer name, by comparing its Raft index with the
  * previous snapshot's. Anyone who can write to the bucket can choose an object's name and metadata,
  * but not the Raft index in the archive, which the sealed checksums cover.
  */
-public final class DoubtfulTime {
+final class DoubtfulTime {
   /**
    * The most snapshots to examine when looking for the previous one, whose Raft index is compared
    * with the selected snapshot's. Each costs at most one S3 request.
@@ -30,46 +28,23 @@ public final class DoubtfulTime {
   private DoubtfulTime() {}
 
   /**
-   * Warns if the cluster's previous snapshot has a higher Raft index than the selected snapshot.
-   * Reads only S3 metadata, and skips the check if S3 returns an error.
+   * Compares a snapshot with its cluster's previous snapshot. Reads only S3 metadata.
    *
-   * @param raftIndex the Raft index in the selected snapshot's archive
+   * @param raftIndex the Raft index in the snapshot's archive
    */
-  public static void warn(CommandContext context, SelectedSnapshot selected, long raftIndex)
-      throws InterruptedException {
-    if (selected instanceof ExternalSnapshot inFolder) {
-      warn(context, inFolder);
-    }
-    if (!(selected instanceof SnapshotInBucket stored) || !stored.isOurs()) {
-      return;
-    }
-    SnapshotName name = stored.name().orElseThrow();
-    Instant time = ObjectMetadata.takenAt(stored.version()).orElse(name.scheduledAt());
-    Optional<Previous> previous;
-    try {
-      previous = findPrevious(stored.store().catalog(), time, stored.clusterId());
-    } catch (BucketException failure) {
-      // Skip the check: the user may have only s3:GetObject on this snapshot, which is all that
-      // reading it requires.
-      return;
-    }
-    if (previous.isPresent() && previous.get().raftIndex() > raftIndex) {
-      context.warn(
-          "Warning: The data in %s may be older than the snapshot's time. Its Raft index is %d, but the previous snapshot, %s, already had %d. Either the cluster was rebuilt in between, or someone copied an old snapshot to this name."
-              .formatted(name.key(), raftIndex, previous.get().key(), previous.get().raftIndex()));
-    }
-  }
-
-  private static void warn(CommandContext context, ExternalSnapshot selected)
-      throws InterruptedException {
-    try {
-      OptionalInt position = selected.folder().positionOf(selected.location());
-      if (position.isPresent()) {
-        RaftIndexOrder.from(selected.folder(), position.getAsInt()).warn(context);
-      }
-    } catch (IOException unlisted) {
-      // Skip the check, because reading a snapshot by name requires no listing.
-    }
+  static Finding check(
+      SnapshotCatalog catalog, SnapshotName name, BucketObject version, long raftIndex)
+      throws BucketException, InterruptedException {
+    Instant time = ObjectMetadata.takenAt(version).orElse(name.scheduledAt());
+    return findPrevious(catalog, time, version.clusterId())
+        .map(previous ->
+            previous.raftIndex() > raftIndex
+                ? new Finding(
+                    Result.INDEX_DROPS,
+                    Notice.DOUBTFUL_TIME.note(
+                        name.key(), raftIndex, previous.key(), previous.raftIndex()))
+                : new Finding(Result.INDEX_IN_ORDER))
+        .orElse(Finding.NOT_RUN);
   }
 
   /**

@@ -1,0 +1,108 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.CheckDialog;
+import vaultsnapshot.recovery.trust.Result;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.Use;
+import vaultsnapshot.recovery.undo.Incident;
+
+/**
+ * Prints the warnings, questions and refusals that follow from a snapshot's checks.
+ *
+ * @param mayAsk false in a dry run, which warns instead
+ */
+public record CheckPrompts(CommandContext context, Use use, boolean mayAsk) implements CheckDialog {
+  /**
+   * Returns the gate through which the command opens its snapshots. The caller closes it.
+   *
+   * @param spareKey the spare key file to use instead of the spare keys in the S3 bucket
+   */
+  public SnapshotGate gate(Optional<Path> spareKey) throws InvalidInputException {
+    return new SnapshotGate(
+        use,
+        this,
+        new SnapshotUnsealer(
+            new KeyDialog(context), SpareKeySearch.of(context, spareKey), context.sealAccess()));
+  }
+
+  @Override
+  public void warn(Note warning) {
+    switch (warning.code()) {
+      // The plan prints the first two, and the prompt for the recovery keys has said the third.
+      case Notice.OTHER_CLUSTER, Notice.UNPROVEN_CLUSTER_ID, Notice.SPARE_KEY_USED -> {}
+      // Selecting a snapshot by its time may have found these already.
+      case Notice.RAFT_INDEX_DROPS, Notice.SEVERAL_CLUSTERS ->
+          context.warnOnce(CheckTexts.of(warning));
+      case Notice.SEAL_KEY_UNCONFIRMED -> context.note(mention(warning));
+      default -> context.warn(mention(warning));
+    }
+  }
+
+  private String mention(Note warning) {
+    return CheckTexts.of(warning);
+  }
+
+  @Override
+  public void confirm(String location, Note warning) throws IOException, InterruptedException {
+    // No plan has named the snapshot yet.
+    String question = "Snapshot: %s\nUse this snapshot?".formatted(Printable.line(location));
+    if (!mayAsk) {
+      warn(warning);
+    } else if (use == Use.RESTORE) {
+      warn(warning);
+      confirmOnTerminal(location, question);
+    } else if (!context.confirms(mention(warning) + "\n" + question)) {
+      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    }
+  }
+
+  private void confirmOnTerminal(String location, String question)
+      throws IOException, InterruptedException {
+    if (!context.terminal()) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, because no option can accept another seal key. The cluster was not changed. Run the command on a terminal, where a person can answer. Or, if you trust the key, "
+              + (CatalogConnection.isAddress(location)
+                  ? "download the snapshot and pass the file:\n  aws s3 cp %s .%s"
+                      .formatted(Printable.shellWord(location), context.aws().typedOptions())
+                  : "pass the file without --history:\n  " + Printable.shellWord(location)));
+    }
+    if (!context.confirms(question)) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, and the cluster was not changed. To find another snapshot, run 'vault-snapshot list%s'."
+              .formatted(context.history().typedOption()));
+    }
+  }
+
+  @Override
+  public ExplainedException refusal(String location, Result result) {
+    String anyway = " To use it anyway, add --snapshot " + SafeText.word(location);
+    return switch (result) {
+      case OTHER_KEYS_THAN_FIRST ->
+          new ExplainedException(
+              "It has other keys than the first snapshot, so it is from another cluster, or from before the keys were changed."
+                  + anyway);
+      case OTHER_ID_THAN_FIRST ->
+          new ExplainedException("It has another cluster ID than the first snapshot." + anyway);
+      case OTHER_CLUSTER_ID -> new ExplainedException(Incident.OTHER_CLUSTER);
+      default -> new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
+    };
+  }
+
+  @Override
+  public void keyIsConfirmed(Seal seal) {
+    context.dialog().keyIsChecked(seal.keyId());
+  }
+}

@@ -1,0 +1,90 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/**
+ * The other backups of a snapshot's cluster in this program's bucket.
+ *
+ * @param catalog provides the catalog with a fresh deadline, because a prompt may have taken long
+ */
+public record BucketNeighbors(
+    Supplier<SnapshotCatalog> catalog, SnapshotName name, BucketObject version)
+    implements Neighbors {
+  /**
+   * The minimum time between the checked snapshot and each earlier snapshot that it is compared
+   * with. The immediately preceding snapshot could be forged too, so a snapshot from a day earlier
+   * is also compared.
+   */
+  private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
+
+  @Override
+  public Place place() {
+    return Place.BUCKET;
+  }
+
+  @Override
+  public Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
+    return DoubtfulTime.check(catalog.get(), name, version, raftIndex);
+  }
+
+  @Override
+  public List<Witness> witnesses() throws IOException, InterruptedException {
+    SnapshotCatalog backups = catalog.get();
+    return choose(backups, backups.list(), name).stream()
+        .map(earlier -> new Witness(earlier.name().key(), () -> readSeal(backups, earlier.name())))
+        .toList();
+  }
+
+  /**
+   * Selects the earlier snapshots whose seal keys are compared with that of a snapshot. It goes by
+   * S3's upload times and not by the times in the names, because anyone who can write to the bucket
+   * can choose any object name.
+   */
+  static List<ListedSnapshot> choose(
+      SnapshotCatalog catalog, List<ListedSnapshot> all, SnapshotName checked)
+      throws IOException, InterruptedException {
+    List<ListedSnapshot> fromThis =
+        all.stream()
+            .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
+            .dropWhile(snapshot -> !checked.key().equals(snapshot.name().key()))
+            .toList();
+    List<ListedSnapshot> witnesses = new ArrayList<>();
+    for (Duration distance : DISTANCES) {
+      for (int i = 1; i < fromThis.size(); i++) {
+        ListedSnapshot earlier = fromThis.get(i);
+        if (!earlier.storedAt().plus(distance).isAfter(fromThis.getFirst().storedAt())
+            && earlier.whyNotReadable(catalog).isEmpty()) {
+          witnesses.add(earlier);
+          break;
+        }
+      }
+    }
+    return witnesses.stream().distinct().toList();
+  }
+
+  private static Seal readSeal(SnapshotCatalog catalog, SnapshotName name)
+      throws IOException, InterruptedException {
+    Optional<BucketObject> version = catalog.find(name);
+    if (version.isEmpty()) {
+      throw new ExplainedException(
+          "The snapshot was deleted from S3 while this command was running.");
+    }
+    try (InputStream archive = catalog.open(version.get())) {
+      return SnapshotOrigin.readBeginning(archive).seal();
+    }
+  }
+}

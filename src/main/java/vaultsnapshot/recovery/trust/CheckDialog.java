@@ -1,0 +1,19 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/** How {@link SnapshotGate} warns, asks and refuses. The checks themselves have no wording. */
+public interface CheckDialog {
+  void warn(Note warning);
+
+  /** Fails unless the user accepts the snapshot despite the warning. */
+  void confirm(String location, Note warning) throws IOException, InterruptedException;
+
+  ExplainedException refusal(String location, Result result);
+
+  /** Reports that the user has no need to check this seal's key by hand. */
+  void keyIsConfirmed(Seal seal);
+}

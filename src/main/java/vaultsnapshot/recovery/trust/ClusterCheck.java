@@ -1,0 +1,43 @@
+package vaultsnapshot.recovery.trust;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
+
+/** Compares a decrypted snapshot with the running cluster. */
+final class ClusterCheck {
+  private ClusterCheck() {}
+
+  /**
+   * Compares the IDs.
+   *
+   * @param clusterId the running cluster's ID; empty if its listener hides it
+   */
+  static Finding ofId(OpenSnapshot snapshot, String clusterId) throws IOException {
+    Optional<JsonObject> claimed = snapshot.cluster();
+    if (claimed.isEmpty() || clusterId.isEmpty()) {
+      return Finding.NOT_RUN;
+    }
+    String id = Json.text(claimed.get(), "id").orElse("");
+    return id.equals(clusterId)
+        ? new Finding(Result.SAME_CLUSTER_ID)
+        : new Finding(
+            Result.OTHER_CLUSTER_ID,
+            Notice.OTHER_CLUSTER.note(id, Json.text(claimed.get(), "name").orElse("")));
+  }
+
+  static Finding ofKeys(Provenance provenance) {
+    return switch (provenance.verdict()) {
+      case OWN -> new Finding(provenance.allowsPause() ? Result.OWN_KEYS : Result.ONLY_SEAL_KEY);
+      case SOURCE -> new Finding(Result.SOURCE_KEYS);
+      case UNRELATED ->
+          provenance.hasUnprovenId()
+              ? new Finding(Result.UNPROVEN_CLUSTER_ID, Notice.UNPROVEN_CLUSTER_ID.note())
+              : new Finding(Result.UNRELATED_KEYS);
+    };
+  }
+}

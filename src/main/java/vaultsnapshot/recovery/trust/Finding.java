@@ -1,0 +1,21 @@
+package vaultsnapshot.recovery.trust;
+
+import java.util.Optional;
+import vaultsnapshot.recovery.plan.Note;
+
+/**
+ * A check's result.
+ *
+ * @param warning what a command says if it warns or asks about the result
+ */
+public record Finding(Result result, Optional<Note> warning) {
+  public static final Finding NOT_RUN = new Finding(Result.NOT_RUN);
+
+  Finding(Result result) {
+    this(result, Optional.empty());
+  }
+
+  Finding(Result result, Note warning) {
+    this(result, Optional.of(warning));
+  }
+}

@@ -1,0 +1,33 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/** The snapshots that are stored beside one, and that it is compared with. */
+public interface Neighbors {
+  enum Place {
+    SINGLE_FILE,
+    SINGLE_OBJECT,
+    DIRECTORY,
+    BUCKET
+  }
+
+  /** A snapshot whose seal key another snapshot's is compared with. */
+  record Witness(String name, Task<Seal> seal) {}
+
+  Place place();
+
+  default List<Witness> witnesses() throws IOException, InterruptedException {
+    return List.of();
+  }
+
+  /** Compares the Raft index in the snapshot's archive with those of earlier snapshots. */
+  default Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
+    return Finding.NOT_RUN;
+  }
+
+  /** A snapshot that is part of no history. */
+  record None(Place place) implements Neighbors {}
+}

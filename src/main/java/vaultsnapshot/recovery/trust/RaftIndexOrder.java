@@ -1,0 +1,52 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import vaultsnapshot.recovery.history.HistoryAddress;
+import vaultsnapshot.recovery.history.HistoryFile;
+import vaultsnapshot.recovery.history.Timeline;
+import vaultsnapshot.recovery.plan.Notice;
+
+/**
+ * Checks that a history has only one cluster's snapshots, in their true order. Other tools record
+ * no cluster ID, and no checksum covers an archive's time. But a cluster's Raft index never
+ * decreases, even in a restore.
+ */
+public final class RaftIndexOrder {
+  private static final int COMPARED = 10;
+
+  private RaftIndexOrder() {}
+
+  /** Compares the snapshot at a position with the ten before it. */
+  public static Finding check(HistoryAddress address, Timeline timeline, int start)
+      throws IOException, InterruptedException {
+    List<HistoryFile> files = new ArrayList<>();
+    for (int position = start;
+        files.size() <= COMPARED && timeline.get(position).isPresent();
+        position++) {
+      timeline.get(position).filter(HistoryFile::isSelectable).ifPresent(files::add);
+    }
+    List<Integer> drops =
+        IntStream.range(1, files.size())
+            .filter(i -> files.get(i - 1).raftIndex() < files.get(i).raftIndex())
+            .boxed()
+            .toList();
+    if (drops.isEmpty()) {
+      return new Finding(Result.INDEX_IN_ORDER);
+    }
+    HistoryFile newer = files.get(drops.getFirst() - 1);
+    HistoryFile older = files.get(drops.getFirst());
+    Notice code = drops.size() == 1 ? Notice.RAFT_INDEX_DROPS : Notice.SEVERAL_CLUSTERS;
+    return new Finding(
+        Result.INDEX_DROPS,
+        code.note(
+            newer.name(),
+            newer.raftIndex(),
+            older.name(),
+            older.raftIndex(),
+            address.text(),
+            address.folder()));
+  }
+}

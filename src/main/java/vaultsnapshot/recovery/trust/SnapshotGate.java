@@ -1,0 +1,225 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.Provenance;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/**
+ * The only way for a command to decrypt a snapshot. It runs the checks, and reacts to their results
+ * as {@link Reaction} says. The {@code open} methods differ only in whose keys they use.
+ *
+ * <p>Closing the gate erases the keys that the user has entered. The caller closes each snapshot.
+ */
+public final class SnapshotGate implements AutoCloseable {
+  private final Reactions reactions;
+  private final SnapshotUnsealer unsealer;
+
+  /** The seal keys that were accepted, so that a command compares and asks only once for each. */
+  private final Map<Seal, Finding> acceptedSeals;
+
+  public SnapshotGate(Use use, CheckDialog dialog, SnapshotUnsealer unsealer) {
+    this(new Reactions(use, dialog), unsealer, new LinkedHashMap<>());
+  }
+
+  private SnapshotGate(
+      Reactions reactions, SnapshotUnsealer unsealer, Map<Seal, Finding> acceptedSeals) {
+    this.reactions = reactions;
+    this.unsealer = unsealer;
+    this.acceptedSeals = acceptedSeals;
+  }
+
+  /** Returns a gate for the same command that gets its keys elsewhere. The caller closes it. */
+  public SnapshotGate using(SnapshotUnsealer other) {
+    return new SnapshotGate(reactions, other, acceptedSeals);
+  }
+
+  public CheckedSnapshot open(UntrustedSnapshot file) throws IOException, InterruptedException {
+    return open(file, KeyRequest.Owner.OBVIOUS);
+  }
+
+  /** Opens a snapshot with its own seal, or with a spare key if its KMS key is unavailable. */
+  public CheckedSnapshot open(UntrustedSnapshot file, KeyRequest.Owner owner)
+      throws IOException, InterruptedException {
+    return openWithOwnKeys(file, () -> unsealer.unseal(file.read(), owner));
+  }
+
+  /** Opens a snapshot with its own seal, and never with a spare key. */
+  public CheckedSnapshot openWithSeal(UntrustedSnapshot file, KeyRequest.Owner owner)
+      throws IOException, InterruptedException {
+    return openWithOwnKeys(file, () -> unsealer.unsealWithSeal(file.read(), owner));
+  }
+
+  /** Opens a snapshot with a spare key even if KMS works, to rehearse the loss of the KMS key. */
+  public CheckedSnapshot openWithSpareKey(UntrustedSnapshot file)
+      throws IOException, InterruptedException {
+    return openWithOwnKeys(file, () -> unsealer.unsealWithSpareKey(file.read()));
+  }
+
+  /** Opens a snapshot with a newer one's keyring if possible, and otherwise with its own seal. */
+  public CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newer)
+      throws IOException, InterruptedException {
+    return checked(file, () -> unsealer.unsealOlder(file.read(), newer));
+  }
+
+  /**
+   * Opens a snapshot with the running cluster's keyring, which proves that it is the cluster's.
+   *
+   * @throws vaultsnapshot.recovery.snapshot.OtherClusterException if that keyring doesn't fit
+   */
+  public CheckedSnapshot openWithKeysOf(OpenSnapshot cluster, UntrustedSnapshot file)
+      throws IOException, InterruptedException {
+    CheckedSnapshot opened = checked(file, () -> unsealer.unsealWith(file.read(), cluster));
+    file.checks().put(Check.CLUSTER_KEYS, new Finding(Result.OWN_KEYS));
+    return opened;
+  }
+
+  /**
+   * Opens a snapshot with a newer one's keyring, without any prompt or warning. Its data may shape
+   * advice, but is never written: a suggested command opens the snapshot again.
+   */
+  public OpenSnapshot openForAdvice(UntrustedSnapshot file, OpenSnapshot newer) throws IOException {
+    return file.read().unsealWith(newer);
+  }
+
+  /** Opens a snapshot that was just taken of the running cluster, and therefore needs no check. */
+  public OpenSnapshot openFresh(SealedSnapshot fresh) throws IOException, InterruptedException {
+    reactions.dialog().keyIsConfirmed(fresh.seal());
+    return unsealer.unsealWithSeal(fresh, KeyRequest.Owner.RUNNING_CLUSTER);
+  }
+
+  /** Does what {@link #openFresh} does, but can use a spare key, which is enough for reading. */
+  public OpenSnapshot openFreshToRead(SealedSnapshot fresh)
+      throws IOException, InterruptedException {
+    return unsealer.unseal(fresh, KeyRequest.Owner.RUNNING_CLUSTER);
+  }
+
+  private CheckedSnapshot openWithOwnKeys(UntrustedSnapshot file, Task<OpenSnapshot> unseal)
+      throws IOException, InterruptedException {
+    return checked(
+        file,
+        () -> {
+          checkSealKey(file.checks(), file.read().seal());
+          return unseal.run();
+        });
+  }
+
+  private CheckedSnapshot checked(UntrustedSnapshot file, Task<OpenSnapshot> unseal)
+      throws IOException, InterruptedException {
+    SnapshotChecks checks = file.checks();
+    if (!checks.has(Check.RAFT_INDEX)) {
+      checkTime(checks);
+    }
+    OpenSnapshot opened = unseal.run();
+    try {
+      reactions.apply(checks, Check.CHECKSUMS, ofChecksums(file.read(), opened));
+      return new CheckedSnapshot(opened, checks);
+    } catch (IOException | InterruptedException | RuntimeException refused) {
+      opened.close();
+      throw refused;
+    }
+  }
+
+  private static Finding ofChecksums(SealedSnapshot sealed, OpenSnapshot opened)
+      throws IOException {
+    Finding twoKeys = new Finding(Result.TWO_SEAL_KEYS, Notice.TWO_SEAL_KEYS.note());
+    return switch (opened.authenticity()) {
+      case AUTHENTIC -> new Finding(Result.AUTHENTIC);
+      case SECOND_KEY -> twoKeys;
+      case SPARE_KEY -> new Finding(Result.SPARE_KEY_USED, Notice.SPARE_KEY_USED.note());
+      case UNCHECKED ->
+          sealed.namesTwoStaticKeys()
+              ? twoKeys
+              : new Finding(
+                  Result.SEAL_KEY_UNAVAILABLE,
+                  Notice.SEAL_KEY_UNAVAILABLE.note(sealed.seal().type(), sealed.seal().keyId()));
+    };
+  }
+
+  /** Checks the Raft index now, for a command that may use a snapshot without decrypting it. */
+  public void checkTime(SnapshotChecks checks) throws IOException, InterruptedException {
+    Finding finding;
+    try {
+      finding = checks.neighbors().compareRaftIndex(checks.raftIndex());
+    } catch (IOException unlisted) {
+      // Reading a snapshot by name requires only s3:GetObject on it.
+      finding = Finding.NOT_RUN;
+    }
+    reactions.apply(checks, Check.RAFT_INDEX, finding);
+  }
+
+  /** Accepts the running cluster's own seal key, whatever key earlier snapshots had. */
+  public void acceptSealKey(Seal ofCluster) {
+    acceptedSeals.put(ofCluster, new Finding(Result.SAME_SEAL_KEY));
+  }
+
+  /** Checks the seal key now, for a command that may use a snapshot without decrypting it. */
+  public void checkSealKey(SnapshotChecks checks, Seal seal)
+      throws IOException, InterruptedException {
+    if (reactions.ignores(Result.OTHER_KMS_KEY)) {
+      return;
+    }
+    for (Map.Entry<Seal, Finding> accepted : acceptedSeals.entrySet()) {
+      if (accepted.getKey().hasKeyOf(seal)) {
+        checks.put(Check.SEAL_KEY, accepted.getValue());
+        return;
+      }
+    }
+    Finding finding = new SealKeyCheck(seal, checks.neighbors()).run();
+    reactions.apply(checks, Check.SEAL_KEY, finding);
+    acceptedSeals.put(seal, finding);
+    if (finding.result() == Result.SAME_SEAL_KEY) {
+      reactions.dialog().keyIsConfirmed(seal);
+    }
+  }
+
+  /** Compares a snapshot's cluster ID with the running cluster's, which is empty if unknown. */
+  public void compareId(CheckedSnapshot snapshot, String clusterId)
+      throws IOException, InterruptedException {
+    Finding finding = ClusterCheck.ofId(snapshot.data(), clusterId);
+    if (finding.result() != Result.NOT_RUN) {
+      reactions.apply(snapshot.checks(), Check.CLUSTER_ID, finding);
+    }
+  }
+
+  /** Compares a snapshot's keys with those in a fresh snapshot of the running cluster. */
+  public Provenance compareKeys(CheckedSnapshot snapshot, OpenSnapshot cluster)
+      throws IOException, InterruptedException {
+    Provenance provenance = Provenance.of(snapshot.data(), cluster);
+    reactions.apply(snapshot.checks(), Check.CLUSTER_KEYS, ClusterCheck.ofKeys(provenance));
+    return provenance;
+  }
+
+  /** Begins a search that stays with this snapshot's cluster. The caller closes the result. */
+  public SameCluster searchFrom(SealedSnapshot sealed, OpenSnapshot first) throws IOException {
+    return new SameCluster(reactions, sealed.seal(), first);
+  }
+
+  /** Returns what a plan from this snapshot must warn about. */
+  public List<Note> warningsAbout(SnapshotChecks checks) {
+    return reactions.warningsAbout(checks);
+  }
+
+  public boolean hasUsedSpareKey() {
+    return unsealer.hasUsedSpareKey();
+  }
+
+  public SealServices services() {
+    return unsealer.services();
+  }
+
+  @Override
+  public void close() {
+    unsealer.close();
+  }
+}

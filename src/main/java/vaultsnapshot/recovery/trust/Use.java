@@ -1,0 +1,13 @@
+package vaultsnapshot.recovery.trust;
+
+/** What a command opens a snapshot for. Commands with the same use treat its checks alike. */
+public enum Use {
+  /** To show or serve its data. */
+  READ,
+  /** To vouch for it, or for a spare key that is made from it. */
+  VERIFY,
+  RECOVER,
+  RECOVER_WHOLE,
+  UNDO,
+  RESTORE
+}
