@@ -202,9 +202,7 @@ final class ItemMerge {
     if (CaRecords.isRevokedSince(old, to)) {
       return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
-    if (RepairedPolicy.isComplete(rulesOf(old), old.fields(), to.fields(), now.get().fields())) {
-      return Merge.NOTHING;
-    }
+
     boolean touchedCredentials = !credentials.lostIn(old, to).isEmpty();
     boolean touchedAccount =
         rulesOf(old).accounts().stream()

@@ -136,29 +136,26 @@ final class UndoLaterWorkIT {
   }
 
   @Test
-  void policyThatItsOwnerHasRepairedAndExtendedIsNoConflict() {
-    String path = "sys/policies/acl/repaired";
-    vault.enable("repaired", "kv1");
-    List.of("old", "bad", "new").forEach(name -> vault.write("repaired/" + name, "{'a':'b'}"));
-    vault.write(path, readRules("old"));
-    String[] incident = around(() -> vault.write(path, readRules("bad")));
+  void respelledBadRuleIsAConflict() {
+    String path = "sys/policies/acl/respelled";
+    vault.enable("respelled", "kv2");
+    vault.write("respelled/data/other", "{'data':{'a':'b'}}");
+    vault.write(path, readRules("data/own"));
+    String[] incident = around(() -> vault.write(path, readRules("data/own", "*")));
+    vault.write(path, readRules("data/own", "data/*"));
 
-    // The bad rule's text is gone, but its path still grants access.
-    vault.write(path, readRules("bad", "old").replaceFirst("read", "read\",\"list"));
     assertThat(undo(incident, 3).codes(path)).contains(MergeSkipReason.EDITED_LATER);
-    vault.write(path, readRules("new", "old"));
-    assertThat(undo(incident, 0).changes()).isEmpty();
 
-    vault.write("auth/userpass/users/owner", "{'password':'secret','token_policies':'repaired'}");
+    vault.write("auth/userpass/users/owner", "{'password':'secret','token_policies':'respelled'}");
     JsonObject login = vault.logIn("auth/userpass/login/owner", "{'password':'secret'}");
-    assertThat(List.of("old", "bad", "new"))
-        .map(name -> vault.mayRead(login, "repaired/" + name))
-        .containsExactly(true, false, true);
+    assertThat(vault.mayRead(login, "respelled/data/other")).isTrue();
+    vault.write(path, readRules("data/own"));
+    assertThat(undo(incident, 0).changes()).isEmpty();
   }
 
   private static String readRules(String... secrets) {
     return Stream.of(secrets)
-        .map("path \"repaired/%s\" { capabilities = [\"read\"] }"::formatted)
+        .map("path \"respelled/%s\" { capabilities = [\"read\"] }"::formatted)
         .collect(Collectors.joining(" ", "{'policy':'", "'}"));
   }
 

@@ -18,7 +18,6 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.products.PolicyFormatter;
 
 /**
  * Compares two versions of a Vault policy: rule by rule for text output, and line by line for JSON

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.snapshot.products.PolicyFormatter;
 
 /**
  * Puts the old and the new version of each policy rule next to each other, so that even the first

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot.products;
+package vaultsnapshot.cli.plan.policy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * Reformats an HCL or JSON policy with one rule on each line, so that a diff shows each change with
  * its path. It doesn't interpret the rules, and drops only whitespace and the commas between rules.
  */
-public final class PolicyFormatter {
+final class PolicyFormatter {
   private static final Pattern TOKEN =
       Pattern.compile(
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
@@ -24,8 +24,8 @@ public final class PolicyFormatter {
    * @param line the rule, reformatted as a single line
    * @param source the rule's text in the original policy
    */
-  public record Rule(String line, String source) {
-    public boolean isComment() {
+  record Rule(String line, String source) {
+    boolean isComment() {
       return line.startsWith("#") || line.startsWith("/");
     }
   }
@@ -43,12 +43,12 @@ public final class PolicyFormatter {
    * Splits a policy into rules. Returns nothing if the policy has a heredoc, an interpolation or an
    * unterminated string or comment, because whitespace may be significant there.
    */
-  public static Optional<List<Rule>> of(String policy) {
+  static Optional<List<Rule>> of(String policy) {
     return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
   }
 
   /** Returns the start of a formatted rule, up to the end of its path. */
-  public static Optional<String> pathOf(String rule) {
+  static Optional<String> pathOf(String rule) {
     Matcher path = PATH.matcher(rule);
     return path.lookingAt() ? Optional.of(path.group()) : Optional.empty();
   }
