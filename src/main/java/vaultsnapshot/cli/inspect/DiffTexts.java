@@ -249,8 +249,12 @@ record DiffTexts(
     }
   }
 
+  /** Counts the items of a deleted mount too, although the mount is only one change. */
   private static long countRevertible(Interval interval) {
-    return interval.diff().count(Kind.DELETED) + interval.diff().count(Kind.CHANGED);
+    return interval.diff().changes().stream()
+        .filter(change -> change.kind() != Kind.ADDED)
+        .mapToLong(change -> 1 + (change.kind() == Kind.DELETED ? change.entries().orElse(0L) : 0))
+        .sum();
   }
 
   private void suggestCommands(Interval worst) {
@@ -264,7 +268,7 @@ record DiffTexts(
       commands()
           .render(SuggestedUndo.of(worst.from(), Optional.of(worst.to()), List.of()))
           .ifPresent(
-              undo -> context.note("To see a plan that reverts them, run:" + undo + " --dry-run"));
+              undo -> context.note("To review and apply a plan that reverts them, run:" + undo));
     }
   }
 
