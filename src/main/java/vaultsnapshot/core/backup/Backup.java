@@ -100,6 +100,7 @@ public final class Backup {
     ClusterSecret secret =
         stages.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
     secret.warning().ifPresent(dependencies.log()::warn);
+    secret.unused().caWarnings().forEach(log::warn);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       if (existing.isPresent()) {
         return useExistingOfThisCluster(run, progress, existing.get(), vault);

@@ -32,6 +32,15 @@ public record UnusedSettings(
     return sentences;
   }
 
+  /** Returns a warning for each skipped CA, which may be the one that Vault uses next. */
+  public List<String> caWarnings() {
+    return skippedCas.stream()
+        .map(
+            "Skipped %s, because Java can't parse it. Backups will fail if Vault's certificate comes to depend on that CA. Copy the whole certificate again, or remove it."
+                ::formatted)
+        .toList();
+  }
+
   public Optional<String> describeSkippedCas() {
     return skippedCas.isEmpty()
         ? Optional.empty()

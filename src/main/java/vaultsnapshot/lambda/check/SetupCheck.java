@@ -117,6 +117,7 @@ public final class SetupCheck {
                     + ".");
     if (secret.isPresent()) {
       secret.get().warning().ifPresent(warning -> add("secret: keys", WARNING, warning));
+      secret.get().unused().caWarnings().forEach(warning -> add("secret: ca_cert", NOTE, warning));
       try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
         checkVault(run, vault, secret.get());
       }

@@ -93,6 +93,27 @@ final class SetupCheckTest {
   }
 
   @Test
+  void eachSkippedCaIsNamedByTheCheckAndByBackups() throws Exception {
+    String ca = SharedCertificates.CA.pem();
+    String lostALine = ca.replaceFirst("(?m)^[\\w+/]{64}\\R", "");
+    backup.secret().addProperty("ca_cert", ca + lostALine.repeat(2));
+    String[] names = {"certificate 2 of 3", "certificate 3 of 3", "ca_cert"};
+
+    SetupReport checks = check();
+    vault.serveSnapshot(SyntheticSnapshot.small(100));
+    backup.run(EVENT);
+
+    assertThat(checks.passed()).isTrue();
+    assertThat(
+            checks.checks().stream()
+                .filter(check -> check.result() == SetupReport.Result.NOTE)
+                .toList()
+                .toString())
+        .contains(names);
+    assertThat(backup.log()).contains(names);
+  }
+
+  @Test
   void rootTokenFromTheSecretPassesAndIsNotRevoked() throws Exception {
     backup.secret().remove("role_id");
     backup.secret().remove("secret_id");
