@@ -10,6 +10,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.s3.SnapshotUpload;
@@ -194,13 +195,15 @@ final class Transfer {
     Optional<RetentionDays> days = run.storage().retentionDays();
     Map<String, String> metadata =
         ObjectMetadata.of(
-            run.requestId(),
-            download.node(),
-            download.takenAt(),
-            previous,
-            days,
-            run.dependencies().isInCli());
+            run.requestId(), download.node(), download.takenAt(), previous, days, takenBy());
     return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
+  }
+
+  private TakenBy takenBy() {
+    if (run.dependencies().isInCli()) {
+      return TakenBy.CLI;
+    }
+    return run.dependencies().settings().samLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
   }
 
   /**

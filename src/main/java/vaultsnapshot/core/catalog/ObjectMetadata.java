@@ -10,6 +10,7 @@ import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /**
@@ -32,7 +33,14 @@ public final class ObjectMetadata {
   public static final String RETENTION_DAYS = "retention-days";
 
   private static final String TAKEN_BY = "taken-by";
-  private static final String FUNCTION = "function";
+
+  /** What took a snapshot. Only the deployed function's metrics reach CloudWatch. */
+  public enum TakenBy {
+    FUNCTION,
+    CLI,
+    /** The function under {@code sam local invoke}. */
+    LOCAL
+  }
 
   private ObjectMetadata() {}
 
@@ -42,7 +50,6 @@ public final class ObjectMetadata {
    * @param requestId the ID of the backup run, which in Lambda is the request ID
    * @param previous the newest snapshot that is already stored
    * @param days the current retention settings, which later backups compare with their own
-   * @param inCli whether the CLI takes the snapshot, rather than the function
    */
   public static Map<String, String> of(
       String requestId,
@@ -50,7 +57,7 @@ public final class ObjectMetadata {
       Instant takenAt,
       Optional<BucketObject> previous,
       Optional<RetentionDays> days,
-      boolean inCli) {
+      TakenBy takenBy) {
     Map<String, String> metadata = new LinkedHashMap<>();
     metadata.put(BucketObject.RUN_ID, requestId);
     metadata.put(CLUSTER_ID, node.clusterId());
@@ -68,16 +75,19 @@ public final class ObjectMetadata {
         .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
-    metadata.put(TAKEN_BY, inCli ? "cli" : FUNCTION);
+    metadata.put(TAKEN_BY, RecordJson.label(takenBy));
     days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
     // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
     return metadata;
   }
 
-  /** Returns whether the function took the snapshot. Releases up to 0.10 didn't record that. */
-  static boolean isFromFunction(BucketObject stored) {
-    return text(stored, TAKEN_BY).equals(Optional.of(FUNCTION));
+  /**
+   * Returns whether the deployed function took the snapshot. Releases up to 0.10 didn't record
+   * that.
+   */
+  static Optional<Boolean> isFromFunction(BucketObject stored) {
+    return text(stored, TAKEN_BY).map(RecordJson.label(TakenBy.FUNCTION)::equals);
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */

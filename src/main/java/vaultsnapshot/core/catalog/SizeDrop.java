@@ -12,16 +12,16 @@ import vaultsnapshot.core.telemetry.Log;
 
 /** Compares the size of a snapshot with the previous one. */
 public final class SizeDrop {
-  /** How many manual snapshots in a row are searched for one that the function took. */
+  /** How many snapshots in a row are searched for one that the function took. */
   private static final int MAX_SEARCHED = 20;
 
   private SizeDrop() {}
 
   /**
-   * Returns the percentage by which the snapshot is smaller than the previous snapshot. The CLI
-   * publishes no metric, so if it took the previous snapshot, this one is also compared with the
-   * function's last snapshot, and the larger drop counts. A failed read only logs a warning,
-   * because the backup itself succeeded.
+   * Returns the percentage by which the snapshot is smaller than the previous snapshot. The CLI and
+   * local runs publish no metric, so if one of them took the previous snapshot, this one is also
+   * compared with the function's last snapshot, and the larger drop counts. A failed read only logs
+   * a warning, because the backup itself succeeded.
    *
    * @return the percentage; empty if there is no previous snapshot, or its size can't be read
    */
@@ -35,7 +35,7 @@ public final class SizeDrop {
     if (isFromFunction(previous.get(), catalog)) {
       return drop;
     }
-    Optional<SnapshotName> earlier = lastOfFunctionBefore(previous.get(), catalog, log);
+    Optional<SnapshotName> earlier = lastOfFunctionBefore(previous.get(), receipt, catalog, log);
     return earlier.isEmpty()
         ? drop
         : Stream.concat(drop.stream(), compare(receipt, earlier.get(), catalog, log).stream())
@@ -43,13 +43,15 @@ public final class SizeDrop {
   }
 
   private static Optional<SnapshotName> lastOfFunctionBefore(
-      SnapshotName name, SnapshotCatalog catalog, Log log) throws InterruptedException {
+      SnapshotName name, Receipt own, SnapshotCatalog catalog, Log log)
+      throws InterruptedException {
     List<SnapshotName> newestFirst;
     try {
       newestFirst =
           catalog.list().stream()
               .map(ListedSnapshot::name)
               .filter(each -> SnapshotName.OLDEST_FIRST.compare(each, name) < 0)
+              .filter(each -> !each.key().equals(own.object().key()))
               .toList();
     } catch (IOException failure) {
       log.warn(
@@ -62,17 +64,16 @@ public final class SizeDrop {
         return Optional.of(each);
       }
     }
-    return newestFirst.stream().filter(each -> !each.manual()).findFirst();
+    return newestFirst.stream().skip(MAX_SEARCHED).filter(each -> !each.manual()).findFirst();
   }
 
   private static boolean isFromFunction(SnapshotName name, SnapshotCatalog catalog)
       throws InterruptedException {
     try {
-      return !name.manual()
-          || catalog.find(name).filter(ObjectMetadata::isFromFunction).isPresent();
+      return catalog.find(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.manual());
     } catch (IOException unreadable) {
-      // Reporting a drop twice is better than missing it.
-      return false;
+      // Only a local run gives a scheduled name to a snapshot without metrics, and that is rare.
+      return !name.manual();
     }
   }
 

@@ -58,11 +58,24 @@ final class SizeDropTest {
     assertThat(drop(first)).isEmpty();
   }
 
+  @Test
+  void localSnapshotWithALaterTimeHidesNoDrop() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
+    backup.with("AWS_SAM_LOCAL", "true").run(BackupFixture.scheduled("2026-11-22T04:01:00Z"));
+    Receipt next =
+        backup.with("AWS_SAM_LOCAL", "").run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    assertThat(drop(next).orElseThrow()).isGreaterThan(90);
+  }
+
   /** After a cleanup, the function's first backup reports the drop, and no later one does. */
   @ParameterizedTest
   @CsvSource({
     "function scheduled, true false",
     "cli scheduled, true",
+    "local scheduled scheduled, true false",
+    "local-with-time scheduled scheduled, true false",
+    "local-with-time cli local scheduled, true",
+    "scheduled local-with-time scheduled, true false",
     "cli cli scheduled scheduled, true false",
     "cli function scheduled, true false",
     "function cli scheduled, true false",
@@ -74,10 +87,13 @@ final class SizeDropTest {
     int hour = 10;
     for (String kind : backups.split(" ", -1)) {
       String time = hour++ + ":00";
+      BackupRequest scheduled = BackupFixture.scheduled("2026-11-22T" + time + ":00Z");
+      backup.with("AWS_SAM_LOCAL", kind.startsWith("local") ? "true" : "");
       if (kind.equals("cli")) {
         backUpByHand(time);
+      } else if (kind.startsWith("local")) {
+        backup.run(kind.equals("local") ? manual(time) : scheduled);
       } else {
-        BackupRequest scheduled = BackupFixture.scheduled("2026-11-22T" + time + ":00Z");
         Receipt receipt = backup.run(kind.equals("function") ? manual(time) : scheduled);
         found.add(String.valueOf(drop(receipt).orElseThrow() > 30));
       }
