@@ -14,6 +14,7 @@ public final class AcceptedWrites {
 
   private boolean any;
   private boolean anyUnknown;
+  private boolean anyInFlight;
 
   /**
    * Runs the task, and records the outcome of each {@link DataApi} write or delete on the current
@@ -37,6 +38,14 @@ public final class AcceptedWrites {
     return anyUnknown;
   }
 
+  /**
+   * Returns whether there are unknown writes, and a gateway has rejected each with a 4xx status. It
+   * may have blocked only Vault's response, so a read must confirm that nothing changed.
+   */
+  public boolean wasRefusedByGateway() {
+    return anyUnknown && !anyInFlight;
+  }
+
   static void add() {
     AcceptedWrites watching = WATCHING.get();
     if (watching != null) {
@@ -48,6 +57,7 @@ public final class AcceptedWrites {
     AcceptedWrites watching = WATCHING.get();
     if (watching != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
       watching.anyUnknown = true;
+      watching.anyInFlight |= !failure.isClientError();
     }
   }
 }

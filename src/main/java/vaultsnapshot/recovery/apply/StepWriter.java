@@ -119,8 +119,9 @@ public final class StepWriter {
       outcomes.readBack(items, showsEffect);
     }
     if (!(after instanceof Probe.Done)) {
-      // After a refusal, such as a failed check-and-set, any change is someone else's.
-      if (!wasAccepted && !mayLandLate) {
+      // After Vault's refusal, such as a failed check-and-set, any change is someone else's.
+      boolean isRefused = !mayLandLate || (accepted.wasRefusedByGateway() && !showsEffect);
+      if (!wasAccepted && isRefused) {
         outcomes.refused(items);
       }
       throw error.orElseGet(() -> stillDiffers(after));

@@ -69,6 +69,22 @@ public final class FaultyConnection implements AutoCloseable {
             });
   }
 
+  /**
+   * Responds to the first write with a gateway's error page, optionally after Vault has applied it.
+   */
+  public void failAtGateway(int status, boolean forwards) {
+    proxy.reset();
+    proxy.fault(
+        1,
+        FaultyConnection::isWrite,
+        request -> {
+          if (forwards) {
+            proxy.forward(request);
+          }
+          return LoopbackServer.text(status, "<html>Blocked</html>");
+        });
+  }
+
   /** Responds to the first write to a path with Vault's status 500 and this error. */
   public AtomicInteger failOnceWith(String path, String error) {
     proxy.reset();

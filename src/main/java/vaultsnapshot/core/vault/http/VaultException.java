@@ -13,6 +13,7 @@ public sealed class VaultException extends ExplainedException {
   private final Duration retryAfter;
   private Outcome outcome = Outcome.UNKNOWN;
   private @Nullable String observation;
+  private int status;
 
   /** What is known about the effect of a failed request. */
   public enum Outcome {
@@ -63,6 +64,19 @@ public sealed class VaultException extends ExplainedException {
   public VaultException withOutcome(Outcome proven) {
     outcome = proven;
     return this;
+  }
+
+  VaultException withStatus(int httpStatus) {
+    status = httpStatus;
+    return this;
+  }
+
+  /**
+   * Returns whether Vault or a gateway has rejected the request with a 4xx status. With 408, 460
+   * and 499, gateways report a timeout or a closed connection instead.
+   */
+  public boolean isClientError() {
+    return status / 100 == 4 && status != 408 && status != 460 && status != 499;
   }
 
   /** Returns the delay that the node requested (Retry-After), or zero. */

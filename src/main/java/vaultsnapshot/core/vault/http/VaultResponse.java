@@ -48,7 +48,8 @@ public record VaultResponse(
       throw request
           .operation()
           .notFromVault(
-              address, (isPage ? "a web page" : "status " + status) + sentBy, leadsToVault);
+              address, (isPage ? "a web page" : "status " + status) + sentBy, leadsToVault)
+          .withStatus(status);
     }
     return this;
   }
@@ -112,6 +113,7 @@ public record VaultResponse(
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
     String facts = status == 403 ? answer + ". " + DeniedRequest.describe(request) : answer;
     return exception(hint.isEmpty() ? facts : facts + ". " + hint)
+        .withStatus(status)
         .withObservation(answer)
         .withOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }
