@@ -110,6 +110,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
           "completion",
           "generate-completion");
 
+  /** The read-only commands that connect to a cluster, or resolve paths in its namespace. */
+  private static final Set<String> READ_VAULT_VARIABLES =
+      Set.of("snapshot", "raft peers", "diff", "kv get", "kv list");
+
   /** The commands that never contact AWS. All other commands have --profile and --region. */
   private static final Set<String> WITHOUT_AWS =
       Set.of("raft", "show", "end-pause", "help", "version", "completion", "generate-completion");
@@ -278,6 +282,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
             throw new ParameterException(command, message);
           });
     }
+    if ((mayChangeCluster(command) || READ_VAULT_VARIABLES.contains(wordsOf(command)))
+        && !command.isUsageHelpRequested()) {
+      VaultVariables.describeDifferences(context.environment()).ifPresent(context::warn);
+    }
     Optional<String> cluster = context.cluster().option();
     if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
       throw new ParameterException(
@@ -303,8 +311,11 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   }
 
   static boolean mayChangeCluster(CommandLine command) {
-    String words = command.getCommandSpec().qualifiedName().replaceFirst("^vault-snapshot ?", "");
-    return !READ_ONLY.contains(words);
+    return !READ_ONLY.contains(wordsOf(command));
+  }
+
+  private static String wordsOf(CommandLine command) {
+    return command.getCommandSpec().qualifiedName().replaceFirst("^vault-snapshot ?", "");
   }
 
   private int reportUsageError(ParameterException failure, String... arguments) {

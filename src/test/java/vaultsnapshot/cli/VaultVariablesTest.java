@@ -53,6 +53,32 @@ final class VaultVariablesTest {
   }
 
   @Test
+  void differingVariablesAreNamedOnceWithoutTheirValues() {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR",
+            vault,
+            "BAO_ADDR",
+            vault + "/",
+            "VAULT_TOKEN",
+            "canary-1",
+            "BAO_TOKEN",
+            "canary-2",
+            "VAULT_FORMAT",
+            "json",
+            "BAO_FORMAT",
+            "yaml",
+            "BAO_NAMESPACE",
+            "team");
+    run(variables, "raft", "peers");
+    assertThat(cli.err())
+        .containsOnlyOnce("VAULT_TOKEN and BAO_TOKEN")
+        .doesNotContain("canary", "BAO_ADDR", "BAO_FORMAT", "BAO_NAMESPACE");
+    run(variables, "version");
+    assertThat(cli.err()).isEmpty();
+  }
+
+  @Test
   void problemsNameTheVariableThatIsSet() {
     Map<String, String> variables =
         Map.of(

@@ -207,6 +207,10 @@ public record CommandRenderer(
         && (needsTarget || !namespace.isEmpty())) {
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
+      if (!namespace.isEmpty()) {
+        // Another namespace in the shell's BAO_NAMESPACE would stop recover and undo.
+        variables.put("BAO_NAMESPACE", namespace);
+      }
     }
     return assignments(variables);
   }

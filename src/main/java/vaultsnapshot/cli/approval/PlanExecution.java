@@ -18,6 +18,8 @@ import vaultsnapshot.cli.revert.RunBackup;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
@@ -102,6 +104,10 @@ public record PlanExecution(
    */
   public PlanReport.Cluster checkCluster() throws IOException, InterruptedException {
     PlanReport.Cluster cluster = access.describe();
+    if (VaultVariables.hasTwoNamespaces(context().environment()) && access.api().isOpenBao()) {
+      throw new InvalidInputException(
+          "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
+    }
     if (saved.isPresent()) {
       saved.get().requireCluster(cluster);
     }

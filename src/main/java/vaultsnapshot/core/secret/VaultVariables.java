@@ -40,6 +40,17 @@ public final class VaultVariables {
           Map.entry("client_cert", List.of("VAULT_CLIENT_CERT", "VAULT_CLIENT_CERT_BYTES")),
           Map.entry("client_key", List.of("VAULT_CLIENT_KEY", "VAULT_CLIENT_KEY_BYTES")));
 
+  /** The remaining variables with which the CLI connects to a cluster. */
+  private static final List<String> PLAIN_VARIABLES =
+      List.of(
+          "VAULT_ADDR",
+          "VAULT_TOKEN",
+          "VAULT_NAMESPACE",
+          "VAULT_HEADERS",
+          "VAULT_TLS_SERVER_NAME",
+          "VAULT_PROXY_ADDR",
+          "VAULT_HTTP_PROXY");
+
   /** The other variables that affect how {@code vault} and {@code bao} connect. */
   private static final List<String> IGNORED =
       List.of(
@@ -84,6 +95,48 @@ public final class VaultVariables {
                 .formatted(withoutSecrets(vault), withoutSecrets(bao)));
   }
 
+  /**
+   * Returns a warning that names each pair of {@code VAULT_} and {@code BAO_} variables that the
+   * CLI reads, and whose values differ.
+   */
+  public static Optional<String> describeDifferences(Environment environment) {
+    String pairs =
+        Stream.concat(
+                PLAIN_VARIABLES.stream(),
+                PEM_VARIABLES.stream().flatMap(key -> key.getValue().stream()))
+            .filter(name -> differsFromBao(environment, name))
+            .map(name -> name + " and " + baoName(name))
+            .collect(Collectors.joining("; "));
+    return pairs.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Warning: These variables differ: %s. vault-snapshot prefers VAULT_, but bao prefers BAO_."
+                .formatted(pairs));
+  }
+
+  /**
+   * Returns whether {@code bao} would use another namespace than the CLI. An explicit {@code root}
+   * doesn't count, because printed commands and saved revert files override the shell with it.
+   */
+  public static boolean hasTwoNamespaces(Environment environment) {
+    return differsFromBao(environment, "VAULT_NAMESPACE")
+        && !environment.text("VAULT_NAMESPACE").equals(Optional.of("root"));
+  }
+
+  private static boolean differsFromBao(Environment environment, String name) {
+    String own = environment.text(name).orElse("");
+    String bao = environment.text(baoName(name)).orElse(own);
+    return switch (name) {
+      case "VAULT_ADDR" -> findConflict(environment).isPresent();
+      case "VAULT_NAMESPACE" -> !namespacePath(own).equals(namespacePath(bao));
+      default -> !own.equals(bao);
+    };
+  }
+
+  private static String baoName(String name) {
+    return name.replaceFirst("^VAULT_", "BAO_");
+  }
+
   private static String withoutSecrets(String address) {
     // Drop everything up to an @, because it can contain a password.
     String rest = address.replaceAll(".*@", "");
@@ -108,7 +161,11 @@ public final class VaultVariables {
    * Returns the Vault namespace from {@code VAULT_NAMESPACE}. It is empty for the root namespace.
    */
   public static String namespace(Environment environment) {
-    String path = environment.text("VAULT_NAMESPACE").orElse("").replaceAll("^/+|/+$", "");
+    return namespacePath(environment.text("VAULT_NAMESPACE").orElse(""));
+  }
+
+  private static String namespacePath(String value) {
+    String path = value.replaceAll("^/+|/+$", "");
     return path.equals("root") ? "" : path;
   }
 

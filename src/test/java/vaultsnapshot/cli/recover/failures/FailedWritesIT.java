@@ -3,9 +3,14 @@ package vaultsnapshot.cli.recover.failures;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -14,6 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +37,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
@@ -101,6 +108,63 @@ final class FailedWritesIT {
                     0)
                 .written())
         .containsExactly(role);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403, false, false",
+    "413, false, false",
+    "403, true, true",
+    "408, false, true",
+    "504, false, true"
+  })
+  void writeThatAGatewayRefusedNeedsNoRevertStep(
+      int status, boolean forwards, boolean needsStep, @TempDir Path state) throws IOException {
+    vault.write("kv/data/" + name, "{'data':{'a':1}}");
+    String snapshot = vault.snapshot();
+    vault.write("kv/data/" + name, "{'data':{'a':2}}");
+    connection.failAtGateway(status, forwards);
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_ADDR", "https://127.0.0.1:" + connection.address().getPort());
+    variables.put("XDG_STATE_HOME", state.toString());
+
+    String output =
+        OperatedCluster.output(
+            run(new TestCommandLine(variables), "recover", snapshot, "kv/" + name),
+            forwards ? 0 : 3);
+
+    assertThat(output.contains("may have overwritten"))
+        .as(output)
+        .isEqualTo(needsStep && !forwards);
+    try (Stream<Path> files = Files.walk(state)) {
+      assertThat(files.anyMatch(file -> file.endsWith("revert.txt"))).isEqualTo(needsStep);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void twoNamespacesStopWritesOnlyOnOpenBao(String command) {
+    boolean isOpenBao = Product.chosen() == Product.OPENBAO;
+    String path = (isOpenBao ? name + "/" : "") + policy;
+    if (isOpenBao) {
+      vault.write("sys/namespaces/" + name, "{}");
+    }
+    vault.write(path, "{'policy':'# old'}");
+    String snapshot = vault.snapshot();
+    vault.delete(path);
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_NAMESPACE", isOpenBao ? name : "/");
+    variables.put("BAO_NAMESPACE", "other");
+
+    Result first = run(new TestCommandLine(variables), command, snapshot, policy);
+
+    assertThat(OperatedCluster.output(first, isOpenBao ? 2 : 0))
+        .contains("VAULT_NAMESPACE and BAO_NAMESPACE");
+    assertThat(vault.has(path)).isEqualTo(!isOpenBao);
+    variables.put("BAO_NAMESPACE", isOpenBao ? name + "/" : "root");
+    Result second = run(new TestCommandLine(variables), command, snapshot, policy);
+    assertThat(OperatedCluster.output(second, 0)).doesNotContain("and BAO_NAMESPACE");
+    assertThat(vault.has(path)).isTrue();
   }
 
   @ParameterizedTest
