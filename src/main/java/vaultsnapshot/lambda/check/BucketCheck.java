@@ -230,6 +230,27 @@ public record BucketCheck(Bucket bucket) {
 
   private Assessment checkPolicy(Optional<String> json) {
     BucketPolicy policy = BucketPolicy.parse(json);
+    Map<String, String> unproven = missingDenials(policy);
+    if (unproven.isEmpty()) {
+      return Assessment.passed("The bucket policy protects the snapshots.");
+    }
+    Collection<String> absent = missingDenials(policy.atBest()).values();
+    List<String> unconfirmed =
+        unproven.values().stream().filter(denial -> !absent.contains(denial)).toList();
+    List<String> sentences = new ArrayList<>();
+    if (!absent.isEmpty()) {
+      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + "." + APPLY);
+    }
+    if (!unconfirmed.isEmpty()) {
+      sentences.add(
+          "This check can't confirm that the bucket policy denies %s. The statement has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does. Name the exempt principals, and use only the conditions in docs/setup/existing-bucket.md."
+              .formatted(String.join(" or ", unconfirmed)));
+    }
+    return new Assessment(WARNING, String.join(" ", sentences), unproven.keySet());
+  }
+
+  /** Returns the text of each denial that the policy lacks, by its fact. */
+  private Map<String, String> missingDenials(BucketPolicy policy) {
     StorageSettings settings = bucket.settings();
     String arn = "s3:::" + settings.bucket();
     String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
@@ -253,11 +274,6 @@ public record BucketCheck(Bucket bucket) {
             && policy.denies("s3:DeleteObjectVersionTagging", snapshot))) {
       missing.put("tag-removal", "removal of retention tags by non-administrators");
     }
-    return missing.isEmpty()
-        ? Assessment.passed("The bucket policy protects the snapshots.")
-        : new Assessment(
-            WARNING,
-            "The bucket policy doesn't deny " + String.join(" or ", missing.values()) + "." + APPLY,
-            missing.keySet());
+    return missing;
   }
 }

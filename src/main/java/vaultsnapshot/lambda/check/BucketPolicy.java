@@ -40,22 +40,35 @@ final class BucketPolicy {
   private static final Map<String, String> REQUEST = Map.of(TLS, "true", IS_AWS_SERVICE, "false");
 
   private final List<JsonObject> denials;
+  private final boolean unknownHolds;
 
   /** One test in a statement's condition. The statement applies only if all its tests hold. */
   private record Condition(String operator, String key, List<String> values) {
-    boolean holdsFor(Map<String, String> request) {
+    /** Returns nothing if this class can't tell whether the test holds for all such requests. */
+    Optional<Boolean> holdsFor(Map<String, String> request) {
       if (IDENTITY_KEYS.contains(key)) {
-        return operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+")
-            && values.stream().allMatch(BucketPolicy::namesSomeone);
+        return trueOrUnknown(
+            operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+")
+                && values.stream().allMatch(BucketPolicy::namesSomeone));
+      }
+      if (key.equals(IF_NONE_MATCH)) {
+        // A negated operator holds for a request that lacks the key.
+        return operator.equals("Null")
+            ? Optional.of(lists("true"))
+            : trueOrUnknown(operator.startsWith("StringNot") && !values.isEmpty());
       }
       String value = request.get(key);
-      if (operator.equals("Null")) {
-        return key.equals(IF_NONE_MATCH) ? lists("true") : value != null && lists("false");
-      }
       if (value == null || values.isEmpty()) {
-        return false;
+        return Optional.empty();
       }
-      return operator.contains("StringNot") ? !lists(value) : lists(value);
+      if (operator.equals("Null")) {
+        return Optional.of(lists("false"));
+      }
+      return Optional.of(operator.contains("StringNot") ? !lists(value) : lists(value));
+    }
+
+    private static Optional<Boolean> trueOrUnknown(boolean isProven) {
+      return isProven ? Optional.of(true) : Optional.empty();
     }
 
     private boolean lists(String value) {
@@ -63,8 +76,14 @@ final class BucketPolicy {
     }
   }
 
-  private BucketPolicy(List<JsonObject> denials) {
+  private BucketPolicy(List<JsonObject> denials, boolean unknownHolds) {
     this.denials = denials;
+    this.unknownHolds = unknownHolds;
+  }
+
+  /** Returns the most that the policy could deny: each unknown condition is assumed to hold. */
+  BucketPolicy atBest() {
+    return new BucketPolicy(denials, /* unknownHolds= */ true);
   }
 
   static BucketPolicy parse(Optional<String> json) {
@@ -75,7 +94,8 @@ final class BucketPolicy {
             .map(JsonElement::getAsJsonObject)
             .filter(statement -> Json.text(statement, "Effect").equals(Optional.of("Deny")))
             .filter(BucketPolicy::isForEveryone)
-            .toList());
+            .toList(),
+        /* unknownHolds= */ false);
   }
 
   /** Returns whether a statement denies {@code action} for {@code resource}. */
@@ -109,7 +129,8 @@ final class BucketPolicy {
         .filter(statement ->
             texts(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)))
         .map(BucketPolicy::conditions)
-        .filter(tests -> tests.stream().allMatch(test -> test.holdsFor(request)));
+        .filter(
+            tests -> tests.stream().allMatch(test -> test.holdsFor(request).orElse(unknownHolds)));
   }
 
   private static boolean isForEveryone(JsonObject statement) {
@@ -135,11 +156,11 @@ final class BucketPolicy {
   }
 
   /**
-   * Returns whether an exception is narrower than a whole account. It may contain wildcards, as
-   * AdministratorArns may.
+   * Returns whether an exception is narrower than all of an account's roles or users. It may
+   * contain wildcards, as AdministratorArns may.
    */
   private static boolean namesSomeone(String pattern) {
-    return !pattern.matches("arn:.*:\\*")
+    return !pattern.matches("arn:.*:(role/|user/)?\\*+")
         && STRANGERS.stream().noneMatch(stranger -> matches(pattern, stranger));
   }
 

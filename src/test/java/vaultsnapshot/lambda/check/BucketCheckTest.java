@@ -224,7 +224,39 @@ final class BucketCheckTest {
 
     SetupReport.Check check = check("bucket: policy");
     assertThat(check.result()).isEqualTo(result);
-    assertThat(check.finding()).contains(result == PASSED ? "protects" : "doesn't deny deletion");
+    assertThat(check.finding())
+        .containsPattern(
+            result == PASSED ? "protects" : "(doesn't deny|can't confirm .*) deletion");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          "StringNotEquals":{"s3:if-none-match":"*"} | PASSED | protects
+          "StringNotEqualsIfExists":{"s3:If-None-Match":["*"]} | PASSED | protects
+          "ForAnyValue:StringNotEquals":{"s3:if-none-match":"*"} | WARNING | can't confirm
+          "Null":{"s3:if-none-match":"true","aws:SourceVpce":"true"} | WARNING | can't confirm
+          "Null":{"s3:if-none-match":"false","aws:SourceVpce":"true"} | WARNING | doesn't deny
+          """)
+  void unknownConditionLeavesTheDenialUnconfirmed(
+      String condition, SetupReport.Result result, String text) throws Exception {
+    policy = policy.replace("\"Null\":{\"s3:if-none-match\":\"true\"}", condition);
+    assertThat(check("bucket: policy").result()).isEqualTo(result);
+    assertThat(check("bucket: policy").finding()).contains(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"role/*", "user/*"})
+  void exceptionForAllRolesOrUsersLeavesTheDenialUnconfirmed(String name) throws Exception {
+    expectAdministrators();
+    policy = policy.replace(ADMIN, "arn:aws:iam::123456789012:" + name);
+    assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
+    assertThat(check("bucket: policy").finding())
+        .contains("can't confirm")
+        .doesNotContain("doesn't deny");
   }
 
   @ParameterizedTest
@@ -251,7 +283,13 @@ final class BucketCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {ADMIN, ADMIN + "-*", "arn:aws:iam::123456789012:role/*"})
+  @ValueSource(
+      strings = {
+        ADMIN,
+        ADMIN + "-*",
+        "arn:aws:iam::123456789012:role/aws-reserved/sso.amazonaws.com/*",
+        "arn:aws:iam::123456789012:role/*/AWSReservedSSO_Admin_*"
+      })
   void ownPoliciesPassWithAnyAdministrators(String administrators) throws Exception {
     expectAdministrators();
     policy = templatePolicy(Map.of("AdministratorArns", administrators));
