@@ -14,6 +14,13 @@ from . import console
 INHERITED = ("COLORTERM", "LANG", "LC_ALL", "LC_CTYPE", "NO_COLOR", "TERM", "TERMINFO", "TZ", "USER")
 FOR_SERVERS = (*INHERITED, "PATH", "TMPDIR")
 WITHOUT_AWS = {"AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull, "AWS_EC2_METADATA_DISABLED": "true"}
+# Playground.java gives the shell the same directories.
+SYSTEM_PATH = "/usr/bin:/bin"
+
+
+def environments(home: str) -> list[dict[str, str]]:
+    """Returns the variables with which the server's program must run: as the server, and as the shell's vault command."""
+    return [_inherit(FOR_SERVERS), {**_inherit(INHERITED), "HOME": home, "PATH": SYSTEM_PATH}]
 
 
 def run(java: list[str]) -> None:

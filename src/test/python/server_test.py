@@ -4,6 +4,7 @@ import contextlib
 import io
 import os
 import pathlib
+import runpy
 import sys
 import tempfile
 import unittest
@@ -12,7 +13,7 @@ from unittest import mock
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "tools"))
 
-from local import console, program, server, without_credentials  # noqa: E402
+from local import console, playground, program, server, without_credentials  # noqa: E402
 
 
 class ServerChoiceTest(unittest.TestCase):
@@ -66,6 +67,27 @@ class ServerChoiceTest(unittest.TestCase):
         product, lines = self.choose()
         self.assertEqual(product, "openbao")
         self.assertIn("from your PATH", lines[-1])
+        self.assertEqual([line for line in lines if line.startswith("Server:")], lines[-1:])
+
+    def test_playground_skips_a_shim_that_needs_the_users_environment(self) -> None:
+        self.write("bin/manager", "Vault v2.0.1")
+        shim = self.write("bin/vault")
+        real = self.write("vault", "Vault v1.21.4")
+        os.environ.update(HOME=str(self.folder), PATH=f"{self.folder}/bin:{self.folder}")
+        for manager in ("manager", '"$HOME/bin/manager"'):
+            pathlib.Path(shim).write_text(f"#!/bin/sh\nexec {manager}\n")
+            self.assertIn(f"-Dserver={real}", self.start_playground())
+            self.assertIn(shim, self.choose()[1][0])
+        os.environ["VAULT_BINARY"] = shim
+        self.assertRaisesRegex(console.ScriptError, "shim", self.start_playground)
+
+    def start_playground(self) -> list[str]:
+        """Runs ./demo --shell, and returns the options for its servers."""
+        mock.patch("sys.argv", ["demo", "--shell"]).start()
+        mock.patch.object(program, "prepare", return_value=[]).start()
+        with mock.patch.object(playground, "run") as run, contextlib.redirect_stdout(io.StringIO()):
+            runpy.run_path(str(program.ROOT / "demo"))["main"]()
+        return list(run.call_args.args[0])
 
     def test_pypi_is_the_last_resort_and_says_so(self) -> None:
         self.write("bin/vault", "Vault v1.18.9")
