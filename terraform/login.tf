@@ -42,6 +42,9 @@ resource "vault_auth_backend" "this" {
   type        = "aws"
   path        = var.name
   description = "Logins of the backup function of the stack ${var.name}"
+
+  # A new name replaces the mount. Moving it would need sys/remount, which can move any mount.
+  disable_remount = true
 }
 
 resource "vault_aws_auth_backend_client" "this" {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
@@ -75,10 +76,15 @@ final class TerraformProject implements AutoCloseable {
     environment.put(name, value);
   }
 
-  /** Returns a token that has only the manual's policy for a module with this name. */
-  static String limitedToken(LocalCluster vault, String name) throws IOException {
+  /** Returns a token that has only the manual's policy for modules with these names. */
+  static String limitedToken(LocalCluster vault, String... names) throws IOException {
     String rules = Page.read("docs/reference/terraform.md").section("Permissions").blocks("hcl");
-    new BaoSetup(vault.admin()).policy("terraform", rules.replace("vault-snapshot", name));
+    new BaoSetup(vault.admin())
+        .policy(
+            "terraform",
+            Stream.of(names)
+                .map(name -> rules.replace("vault-snapshot", name))
+                .collect(Collectors.joining("\n")));
     JsonObject policies = Json.of("policies", List.of("terraform"));
     return vault
         .admin()
@@ -111,7 +117,7 @@ final class TerraformProject implements AutoCloseable {
         "terraform() { '%s' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
             .formatted(
                 System.getProperty("terraform", InstalledTools.openTofu() + "/bin/tofu"),
-                InstalledTools.samPython());
+                commands.contains("sam ") ? InstalledTools.samPython() : "false");
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", "-ec", programs + commands)
             .directory(folder.path().toFile())
