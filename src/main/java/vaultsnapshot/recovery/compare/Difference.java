@@ -297,7 +297,8 @@ public record Difference(
         formerVersion,
         writtenPaths.isEmpty() ? List.of(path) : writtenPaths,
         WriteTimes.UNKNOWN,
-        seen);
+        seen,
+        Optional.empty());
   }
 
   private PlannedChange.Action action() {

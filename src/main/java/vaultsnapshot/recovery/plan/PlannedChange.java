@@ -24,6 +24,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param writeTimes the times of the writes that this change reverts
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
+ * @param movedContents a hash of the contents of the mount that the write moves aside. Never print
+ *     it either
  */
 public record PlannedChange(
     FullPath path,
@@ -37,7 +39,8 @@ public record PlannedChange(
     Optional<FormerVersion> formerVersion,
     List<FullPath> writtenPaths,
     WriteTimes writeTimes,
-    long state) {
+    long state,
+    Optional<String> movedContents) {
 
   /** Creates a change that replaces data unless it creates its item. */
   public PlannedChange(
@@ -61,7 +64,8 @@ public record PlannedChange(
         Optional.empty(),
         List.of(path),
         writeTimes,
-        state);
+        state,
+        Optional.empty());
   }
 
   public enum Action {
@@ -131,6 +135,23 @@ public record PlannedChange(
     return copy(comparison, notes, writeTimes);
   }
 
+  public PlannedChange movingAside(Optional<String> contents) {
+    return new PlannedChange(
+        path,
+        action,
+        fields,
+        comparedWithCurrent,
+        notes,
+        access,
+        pause,
+        replacesData,
+        formerVersion,
+        writtenPaths,
+        writeTimes,
+        state,
+        contents);
+  }
+
   private PlannedChange copy(
       Optional<List<FieldDiff>> comparison, List<Note> notes, WriteTimes times) {
     return new PlannedChange(
@@ -145,7 +166,8 @@ public record PlannedChange(
         formerVersion,
         writtenPaths,
         times,
-        state);
+        state,
+        movedContents);
   }
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
@@ -163,7 +185,8 @@ public record PlannedChange(
             formerVersion.or(other::formerVersion),
             Stream.concat(writtenPaths.stream(), other.writtenPaths.stream()).toList(),
             writeTimes,
-            state + other.state)
+            state + other.state,
+            movedContents.or(other::movedContents))
         .noting(other.notes);
   }
 

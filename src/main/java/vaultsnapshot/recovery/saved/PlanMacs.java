@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
@@ -39,7 +40,14 @@ public final class PlanMacs {
                     String.join(", ", snapshots), request, isLegacy ? "" : " with exclusions")));
   }
 
-  public String ofChange(FullPath path, long state) {
+  public String ofChange(PlannedChange change) {
+    return change
+        .movedContents()
+        .map(contents -> of(change.state() + "+" + contents + " " + change.path().text()))
+        .orElseGet(() -> ofChange(change.path(), change.state()));
+  }
+
+  String ofChange(FullPath path, long state) {
     return of(state + " " + path.text());
   }
 

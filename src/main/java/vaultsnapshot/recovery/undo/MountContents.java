@@ -1,12 +1,19 @@
 package vaultsnapshot.recovery.undo;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -68,6 +75,20 @@ final class MountContents {
       }
     }
     return changes;
+  }
+
+  /**
+   * Returns a hash of the items and settings, without the fields that the server changes by itself.
+   * The MACs of saved plans cover it, so any change to its input outdates them.
+   */
+  String hash() {
+    MessageDigest digest = Sha256.newDigest();
+    for (ItemPart part : new TreeMap<>(partsById).values()) {
+      JsonObject fields = part.fields().deepCopy();
+      part.type().fields().ignored().forEach(fields::remove);
+      digest.update(Json.of(part.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
+    }
+    return HexFormat.of().formatHex(digest.digest());
   }
 
   private String nameOf(ItemPart part) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,6 +65,7 @@ final class MountRoute {
     List<Note> remarks = new ArrayList<>();
     Map<String, String> movedAside = new HashMap<>();
     List<NamespacedMount> replaced = new ArrayList<>();
+    Optional<String> movedContents = Optional.empty();
     if (wanted.successor().isPresent()) {
       NamespacedMount successor = wanted.successor().get().mount();
       difference = difference.createdAgain().seeing(successor.uuid());
@@ -74,8 +76,9 @@ final class MountRoute {
         NamespacedMount aside = successor.at(freePath(successor));
         movedAside.put(successor.uuid(), aside.entry().path());
         remarks.add(SideEffect.MOVES_MOUNT_ASIDE.about(aside.path()));
-        remarks.addAll(
-            SideEffect.MOVES_ITEMS_ASIDE.ifAny(new MountContents(fresh, successor).items()));
+        MountContents contents = new MountContents(fresh, successor);
+        remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.ifAny(contents.items()));
+        movedContents = Optional.of(contents.hash());
       }
     }
     PauseContent content =
@@ -87,7 +90,11 @@ final class MountRoute {
             List.of());
 
     return new PlannedWrite(
-        wanted, difference.plus(State.MISSING, remarks), content, ids.ofMount(original, replaced));
+        wanted,
+        difference.plus(State.MISSING, remarks),
+        content,
+        ids.ofMount(original, replaced),
+        movedContents);
   }
 
   /**

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.undo;
 
+import java.util.Optional;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.Revert;
@@ -14,9 +15,20 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     refused
  * @param inPause the storage records to write during the pause, or empty content if the API makes
  *     the write
+ * @param movedContents a hash of the contents of the mount that the write moves aside
  */
 record PlannedWrite(
-    Revert wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
+    Revert wanted,
+    Difference difference,
+    PauseContent inPause,
+    ReferenceChange references,
+    Optional<String> movedContents) {
+
+  PlannedWrite(
+      Revert wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
+    this(wanted, difference, inPause, references, Optional.empty());
+  }
+
   /**
    * Returns a write that goes through the API, and that neither adds nor removes references to
    * other items' IDs.

@@ -198,7 +198,8 @@ public final class UndoPlanner {
                   write.path(),
                   Optional.ofNullable(access.get(write.path())),
                   hasRecords && roles.isEmpty())
-              .noting(movedMount(write.wanted()));
+              .noting(movedMount(write.wanted()))
+              .movingAside(write.movedContents());
       if (hasRecords && !roles.isEmpty()) {
         steps.addAll(roles.steps(change));
       } else {

@@ -19,6 +19,7 @@ import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.Product;
@@ -82,6 +83,26 @@ final class ReplacementsIT {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"kv1", "kv2"})
+  void newPasswordInAReplacedMountOutdatesTheSavedPlan(String type) {
+    String secret = type + "/data/db";
+    vault.enable(type, type);
+    vault.write(secret, "{'data':{'a':'old'}}");
+    String[] incident =
+        replaceMount(type, type, () -> vault.write(secret, "{'data':{'a':'placeholder'}}"));
+    String file = vault.file(type + ".json").toString();
+    output(vault.undo(incident[0], "--out", file), 0);
+    vault.read(secret);
+    output(vault.undo("--plan", file, "--dry-run"), 0);
+
+    vault.write(secret, "{'data':{'a':'later'}}");
+
+    JsonPlan refused = JsonPlan.of(vault.undo("--plan", file, "--json"), 3);
+    assertThat(refused.codes(type + "/")).contains(Problem.CHANGED_SINCE_SAVED);
+    assertThat(vault.read(secret).toString()).contains("later");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"added", "changed", "deleted"})
   void anyLaterChangeInAnotherEngineIsAConflict(String change) {
     vault.enable(change, "transit");
@@ -125,7 +146,12 @@ final class ReplacementsIT {
     vault.write("pki/issue/web", "{'common_name':'web'}");
     vault.read("pki/crl/rotate");
 
-    assertThat(output(vault.undo(incident[0], incident[1], "--dry-run"), 0)).contains("roles/web");
+    String file = vault.file("pki.json").toString();
+    assertThat(output(vault.undo(incident[0], incident[1], "--out", file), 0))
+        .contains("roles/web");
+    vault.write("pki/issue/web", "{'common_name':'web'}");
+    vault.read("pki/crl/rotate");
+    output(vault.undo("--plan", file, "--dry-run"), 0);
   }
 
   @Test

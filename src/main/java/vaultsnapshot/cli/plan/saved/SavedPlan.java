@@ -52,7 +52,7 @@ public record SavedPlan(
     Iterator<PlannedChange> changes = report.plan().changes().iterator();
     for (JsonObject entry : Json.objects(json, "changes")) {
       PlannedChange change = changes.next();
-      entry.addProperty("mac", macs.ofChange(change.path(), change.state()));
+      entry.addProperty("mac", macs.ofChange(change));
     }
     json.addProperty("excludedMac", macs.ofExclusions(report.excluded()));
     json.addProperty("savedBy", System.getProperty("user.name", ""));

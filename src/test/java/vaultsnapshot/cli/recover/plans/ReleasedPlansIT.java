@@ -33,8 +33,8 @@ import vaultsnapshot.support.servers.Waiting;
  * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
  * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
  * state that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved
- * revert. {@code 0.10} has plans of version 0.10.0 that replace a group and a mount. Never
- * regenerate them.
+ * revert. {@code 0.10} has plans of version 0.10.0 that replace a group and a mount, and {@code
+ * 0.11} one that moves a secret aside. Never regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES =
@@ -155,6 +155,7 @@ final class ReleasedPlansIT {
       }
       assertThat(apply("0.10/undo-mount", "--dry-run", 3).codes("swapped/"))
           .contains(Problem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
+      assertThat(apply("0.11/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
     }
 
     @ParameterizedTest
