@@ -64,13 +64,37 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
+    upload(snapshot, sizeBytes, force, /* hasMark= */ false);
+  }
+
+  /**
+   * Like {@link #restore}, for a caller that has written a {@linkplain #mark marker}.
+   *
+   * @throws UnclearChangeException if the archive's end was sent, and the upload wasn't refused
+   * @throws VaultException if the upload was incomplete or refused. A proxy may have sent a
+   *     complete upload twice, so only {@link #isMarked} then shows that the cluster wasn't changed
+   */
+  public void restoreMarked(InputStream snapshot, long sizeBytes, boolean force)
+      throws IOException, InterruptedException {
+    upload(snapshot, sizeBytes, force, /* hasMark= */ true);
+  }
+
+  private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean hasMark)
+      throws IOException, InterruptedException {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
+    UploadResponseReader reader = new UploadResponseReader();
     try {
-      sender.upload(node, request, body, () -> body.sentBytes() == 0).requireSuccess();
+      sender.upload(node, request, body, reader, () -> body.sentBytes() == 0).requireSuccess();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
+      }
+      if (hasMark && body.sentBytes() > Math.max(0, sizeBytes - END_BYTES)) {
+        failure.withOutcome(
+            reader.wasRefused(failure)
+                ? VaultException.Outcome.REFUSED
+                : VaultException.Outcome.UNKNOWN);
       }
       if (failure.outcome() != VaultException.Outcome.UNKNOWN) {
         throw failure;

@@ -73,6 +73,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile String version = "2.7.2";
   private volatile Optional<Function<Instant, Long>> vaultTicks = Optional.empty();
   private volatile int autopilotStatus = 200;
+  private volatile int uploadStatus = 200;
+  private volatile JsonObject uploadResponse = Json.of();
   private volatile int leader;
   private volatile Duration roundTrip = Duration.ZERO;
   private volatile Duration timePerByte = Duration.ZERO;
@@ -198,6 +200,12 @@ public final class SimulatedCluster implements AutoCloseable {
   /** Replaces what a node does when it has accepted a whole snapshot. */
   public void onRestore(Runnable action) {
     onRestore = action;
+  }
+
+  /** Sets the response to a whole snapshot, which a proxy may send whatever the node has done. */
+  public void answerUpload(int status, JsonObject response) {
+    uploadStatus = status;
+    uploadResponse = response;
   }
 
   public void onDownload(Runnable action) {
@@ -366,7 +374,7 @@ public final class SimulatedCluster implements AutoCloseable {
     if (!download) {
       restores.incrementAndGet();
       onRestore.run();
-      send(exchange, 200, Json.of());
+      send(exchange, uploadStatus, uploadResponse);
       return;
     }
     index.set(ArchiveVerifier.verify(new ByteArrayInputStream(snapshot)).meta().index());

@@ -228,10 +228,13 @@ public record RequestSender(
    *     rate-limited request be retried
    */
   public VaultResponse upload(
-      URI address, VaultRequest request, HttpEntity body, BooleanSupplier isUnread)
+      URI address,
+      VaultRequest request,
+      HttpEntity body,
+      Reader<VaultResponse> reader,
+      BooleanSupplier isUnread)
       throws VaultException, InterruptedException {
-    return waitingForQuota(
-        each -> uploadOnce(address, request, body, each), OpenResponse::read, isUnread);
+    return waitingForQuota(each -> uploadOnce(address, request, body, each), reader, isUnread);
   }
 
   private <T> T uploadOnce(URI address, VaultRequest request, HttpEntity body, Reader<T> reader)

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
@@ -63,6 +64,9 @@ public final class Restore {
   /** How long to wait for a node to become active. An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
+  /** How long one read of the marker after a refusal may take. It outlasts a quota per minute. */
+  private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(70);
+
   private static final String FULL_DISK = "a full disk ('no space left on device')";
 
   /**
@@ -88,6 +92,13 @@ public final class Restore {
    * HTTP client's thread that reads the snapshot.
    */
   private volatile Effect effect = Effect.UNCHANGED;
+
+  private boolean isMarkWritten;
+
+  /**
+   * Whether the last upload whose end was sent was refused, which the marker has yet to confirm.
+   */
+  private volatile boolean awaitsProof;
 
   private boolean sealedItself;
 
@@ -165,14 +176,33 @@ public final class Restore {
    *     its seal can't decrypt
    * @param beforeEnd a callback that runs on another thread before the last bytes are sent. If it
    *     fails, nothing is restored
-   * @throws UnclearChangeException if the node didn't respond, but may have restored the snapshot
+   * @throws UnclearChangeException if the upload failed, but a node may have restored the snapshot
    */
   public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
-    // Use no cubbyhole marker for a forced restore into a Shamir node. That can leave the node
+    // Don't wait for the marker after a forced restore into a Shamir node. That can leave the node
     // sealed, and then the marker can't be read.
-    boolean marked = !(force && target.seal().isShamir());
-    prepare(marked);
+    boolean needsMark = !(force && target.seal().isShamir());
+    prepare(needsMark);
+    try {
+      sendToActiveNode(snapshot, sizeBytes, force, beforeEnd);
+    } catch (IOException failure) {
+      if (awaitsProof) {
+        requireUnchanged(failure);
+      }
+      throw failure;
+    }
+    progress.accept(Stage.APPLYING);
+    awaitCompletion(needsMark);
+  }
+
+  /**
+   * Repeats an upload that a standby has rejected. Sends nothing in between, or a round-robin load
+   * balancer could pick the same standby each time.
+   */
+  private void sendToActiveNode(
+      Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+      throws IOException, InterruptedException {
     for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
       Instant start = polling.clock().instant();
       try (InputStream archive = snapshot.run()) {
@@ -189,8 +219,35 @@ public final class Restore {
         }
       }
     }
-    progress.accept(Stage.APPLYING);
-    awaitCompletion(marked);
+  }
+
+  /**
+   * Fails unless the active node still has the marker. A refusal alone proves nothing: a proxy that
+   * loses Vault's response uploads again, and the restored cluster may refuse that second upload.
+   */
+  private void requireUnchanged(IOException refusal) throws IOException, InterruptedException {
+    AtomicBoolean hasMark = new AtomicBoolean();
+    boolean isRead =
+        polling.until(
+            START_TIMEOUT,
+            () -> {
+              VaultSession patient = cluster.within(PROOF_TIMEOUT);
+              hasMark.set(isMarked(patient.at(patient.vault().findActiveNode(target.addresses()))));
+              return true;
+            });
+    if (hasMark.get()) {
+      effect = Effect.UNCHANGED;
+    } else if (refusal instanceof VaultException failure) {
+      // If the marker is gone, the refusal's own advice would mislead.
+      String error = failure.observation().filter(_ -> isRead).orElse(Failures.message(failure));
+      throw new UnclearChangeException(
+          new VaultException(error, failure),
+          "The snapshot may have been restored despite the error, because a proxy can upload it twice, and %s. Repeat the restore only if the cluster doesn't have the snapshot's data"
+              .formatted(
+                  isRead
+                      ? "your token is no longer valid, or its cubbyhole was replaced"
+                      : "no active node has confirmed that it still has the old data"));
+    }
   }
 
   /**
@@ -205,13 +262,19 @@ public final class Restore {
     return Duration.between(start, polling.clock().instant());
   }
 
-  private void prepare(boolean marked) throws IOException, InterruptedException {
+  private void prepare(boolean needsMark) throws IOException, InterruptedException {
     progress.accept(Stage.SENDING);
     toReceiver = ActiveNodeRoute.forRestore(toReceiver, target);
     toReceiver.vault().refreshRaftIndex(cluster.node());
     receiver = leaderAddress();
-    if (marked) {
-      toReceiver.raft().mark(mark);
+    try {
+      (needsMark ? toReceiver : toReceiver.within(CHECK_TIMEOUT)).raft().mark(mark);
+      isMarkWritten = true;
+    } catch (VaultException failure) {
+      // Unless it is needed, the marker only confirms a refusal, and a batch token can't write it.
+      if (needsMark) {
+        throw failure;
+      }
     }
   }
 
@@ -219,9 +282,9 @@ public final class Restore {
    * Waits until the snapshot is applied. From outside, a deadlocked node looks like a busy one, so
    * the error sends the user to the node's log.
    */
-  private void awaitCompletion(boolean marked) throws IOException, InterruptedException {
+  private void awaitCompletion(boolean needsMark) throws IOException, InterruptedException {
     Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
-    Task<Boolean> finished = () -> hasFinished(marked, latestStart);
+    Task<Boolean> finished = () -> hasFinished(needsMark, latestStart);
     if (polling.until(USUAL_DURATION, finished)) {
       return;
     }
@@ -262,14 +325,20 @@ public final class Restore {
             sentBytes -> {
               if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
                 effect = Effect.UNCLEAR;
+                awaitsProof = false;
               }
             });
     try {
-      toReceiver.raft().restore(tracked, sizeBytes, force);
+      if (isMarkWritten) {
+        toReceiver.raft().restoreMarked(tracked, sizeBytes, force);
+      } else {
+        toReceiver.raft().restore(tracked, sizeBytes, force);
+      }
       effect = Effect.ACCEPTED;
     } catch (IOException failure) {
       if (failure instanceof VaultException vault && vault.outcome() != Outcome.UNKNOWN) {
-        effect = Effect.UNCHANGED;
+        awaitsProof = isMarkWritten && effect == Effect.UNCLEAR;
+        effect = awaitsProof ? Effect.UNCLEAR : Effect.UNCHANGED;
       }
       boolean isCutOff = failure instanceof VaultException.CutOff;
       if (target.openBao() && effect == Effect.UNCHANGED && (isCutOff || isEndWithheld.get())) {
@@ -284,22 +353,22 @@ public final class Restore {
    * checks whichever node is active now, because the receiving node can fail and another one take
    * over.
    */
-  private boolean hasFinished(boolean marked, Instant latestStart)
+  private boolean hasFinished(boolean needsMark, Instant latestStart)
       throws IOException, InterruptedException {
     boolean late = polling.clock().instant().isAfter(latestStart);
     try {
-      boolean replaced = marked && !isSealed(cluster.node().address()) && !isMarked(cluster.node());
+      boolean replaced = needsMark && !isSealed(cluster.node().address()) && !isMarked(check());
       // Check the seal status again, because the node can seal itself while the request for the
       // marker is pending.
       sealedItself = isSealed(cluster.node().address());
       if (replaced && !sealedItself) {
         effect = Effect.APPLIED;
       }
-      if (sealedItself || replaced || !marked) {
+      if (sealedItself || replaced || !needsMark) {
         return sealedItself || replaced;
       }
     } catch (VaultException silent) {
-      if (!marked) {
+      if (!needsMark) {
         throw silent;
       }
     }
@@ -380,7 +449,7 @@ public final class Restore {
    */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
-      return isMarked(active);
+      return isMarked(check().at(active));
     } catch (VaultException failure) {
       if (failure.getCause() != null) {
         // The connection failed, as it does while a node applies the snapshot.
@@ -406,8 +475,7 @@ public final class Restore {
    * node, because a lagging OpenBao standby may never have had the marker. The restore invalidates
    * the session's pin to the active node, so this pins it again.
    */
-  private boolean isMarked(ActiveNode node) throws VaultException, InterruptedException {
-    VaultSession session = check().at(node);
+  private boolean isMarked(VaultSession session) throws VaultException, InterruptedException {
     return (toReceiver.isPinned() ? session.pinned() : session).raft().isMarked(mark);
   }
 

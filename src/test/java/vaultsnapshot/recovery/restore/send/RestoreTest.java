@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -58,6 +59,52 @@ final class RestoreTest {
 
     assertThat(catchThrowable(this::run).toString().contains("Vault deadlocked"))
         .isEqualTo(isVault);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, could not verify hash file, UNCHANGED",
+    "403, permission denied, UNCHANGED",
+    "403, '', UNCHANGED",
+    "413, '', UNCHANGED",
+    "503, Vault is sealed, UNCHANGED",
+    "500, failed to read snapshot file: unexpected EOF, UNCHANGED",
+    "500, failed to create temp snapshot file, UNCHANGED",
+    "408, timeout, UNCLEAR",
+    "499, '', UNCLEAR",
+    "500, failed to get the response, UNCLEAR",
+    "500, internal error, UNCLEAR",
+    "503, no upstream, UNCLEAR",
+    "302, '', UNCLEAR"
+  })
+  void markerCountsOnlyAfterARefusal(int status, String error, Effect expected) {
+    cluster.onRestore(() -> {});
+    cluster.answerUpload(status, error.isEmpty() ? Json.of() : Json.of("errors", List.of(error)));
+
+    assertThatThrownBy(this::run).hasMessageContaining(" " + status);
+    assertThat(restore.effect()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void refusalIsUnclearIfTheMarkerIsGoneOrUnreadable(boolean isGone) {
+    cluster.onRestore(isGone ? cluster::applySnapshot : cluster::failAudit);
+    cluster.answerUpload(403, Json.of("errors", List.of("permission denied")));
+
+    assertThatThrownBy(this::run).hasMessageContaining("may have been restored");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+  }
+
+  @Test
+  void successorOfASealedNodeConfirmsItsRefusal() {
+    cluster.onRestore(() -> {
+      cluster.seal(0);
+      cluster.after(Duration.ofSeconds(5), () -> cluster.elect(1));
+    });
+    cluster.answerUpload(503, Json.of("errors", List.of("Vault is sealed")));
+
+    assertThatThrownBy(this::run).hasMessageContaining("sealed");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
   }
 
   @Test

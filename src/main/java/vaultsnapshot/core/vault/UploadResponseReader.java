@@ -1,0 +1,46 @@
+package vaultsnapshot.core.vault;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.vault.http.OpenResponse;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/**
+ * Reads the response to a restore's upload, and notes whether it is a refusal, after which nobody
+ * delivers the snapshot later. Vault's error format doesn't show that, because Vault Proxy uses it
+ * for its own errors.
+ */
+final class UploadResponseReader implements RequestSender.Reader<VaultResponse> {
+  /** A gateway that sends these has only stopped waiting. */
+  private static final Set<Integer> TIMEOUTS = Set.of(408, 499);
+
+  /** The node reads the whole snapshot into a temporary file before it changes anything. */
+  private static final Pattern UNREADABLE =
+      Pattern.compile(
+          "failed to (read snapshot file|decompress snapshot|\\w+ temp snapshot|read request body)");
+
+  /** Volatile, because responses are read on another thread. */
+  private volatile boolean isRefusal;
+
+  @Override
+  public VaultResponse read(OpenResponse open) throws IOException {
+    // Note the status first, because reading a gateway's own 403 throws.
+    isRefusal = open.status() / 100 == 4 && !TIMEOUTS.contains(open.status());
+    VaultResponse response = open.read();
+    if (response.hasErrors() && UNREADABLE.matcher(response.body()).find()) {
+      isRefusal = true;
+    }
+    return response;
+  }
+
+  /** Returns whether the upload that ended with this failure was refused. */
+  boolean wasRefused(VaultException failure) {
+    return isRefusal
+        || failure instanceof VaultException.Redirected
+        || failure instanceof VaultException.AwaitsApproval
+        || failure instanceof VaultException.CannotServe;
+  }
+}
