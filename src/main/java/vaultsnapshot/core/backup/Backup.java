@@ -8,19 +8,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.AlreadyCommittedException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
 public final class Backup {
@@ -59,95 +54,51 @@ public final class Backup {
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
     Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
-    RunState progress = new RunState(run);
+    RunState state = new RunState(run);
     try {
-      SnapshotName named = run.oldEvent().orElse(run.name());
-      boolean needsOnlyAReceipt =
-          progress.stages().time(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named, run));
-      return needsOnlyAReceipt ? useExisting(named, run, progress) : backUp(run, progress);
+      RepeatedEvent repeated = new RepeatedEvent(run, state);
+      Optional<Receipt> earlier = repeated.findEarlierAttempt();
+      if (earlier.isEmpty()) {
+        return backUp(run, state, repeated);
+      }
+      tagOldSnapshots(run, state.stages());
+      return earlier.get();
     } catch (IOException | RuntimeException failure) {
-      throw progress.failure(failure);
+      throw state.failure(failure);
     } catch (InterruptedException interruption) {
-      throw progress.interruption(interruption);
+      throw state.interruption(interruption);
     }
   }
 
-  /**
-   * Returns whether an old event's snapshot exists without a receipt. The backup audit tells users
-   * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
-   * this works even if the cluster has been rebuilt since.
-   */
-  private static boolean needsOnlyAReceipt(SnapshotName named, Run run)
+  private Receipt backUp(Run run, RunState state, RepeatedEvent repeated)
       throws IOException, InterruptedException {
-    return Duration.between(named.scheduledAt(), run.now()).compareTo(MAX_RUN_TIME) > 0
-        && run.catalog().find(named).isPresent()
-        && run.catalog().bucket().text(named.receiptKey()).isEmpty();
-  }
-
-  private Receipt backUp(Run run, RunState progress) throws IOException, InterruptedException {
-    StageTimer stages = progress.stages();
-    Optional<BucketObject> existing =
-        stages.time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
-    // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
-    // comes from an earlier attempt at this backup, and its cluster needs no check.
-    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
-      return useExisting(run.name(), run, progress);
-    }
-    // Find the previous snapshot, because a comparison with it shows whether the cluster was
-    // rebuilt.
+    StageTimer stages = state.stages();
     Optional<BucketObject> previous =
         stages.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
-    ClusterSecret secret =
-        stages.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
-    secret.warning().ifPresent(dependencies.log()::warn);
-    secret.unused().caWarnings().forEach(log::warn);
+    ClusterSecret secret = readCredentials(run, stages);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
-      if (existing.isPresent()) {
-        return useExistingOfThisCluster(run, progress, existing.get(), vault);
-      }
-      CommittedSnapshot snapshot;
-      try {
-        snapshot = new Transfer(run, progress, vault, secret.login(), previous).run();
-      } catch (AlreadyCommittedException conflict) {
-        return useExistingOfThisCluster(run, progress, conflict.existing(), vault);
-      }
-      ReceiptWriter receipts = new ReceiptWriter(run, progress, run.name());
-      Receipt receipt = stages.time(BackupStage.RECEIPT, () -> receipts.write(snapshot));
-      progress.record(RunState.Stored.WITH_RECEIPT);
-      warnings.aboutChanges(receipt);
+      Transfer transfer = new Transfer(run, state, vault, secret.login(), previous);
+      Receipt receipt = repeated.storeOnce(vault, () -> writeReceipt(run, state, transfer.run()));
       tagOldSnapshots(run, stages);
       return receipt;
     }
   }
 
-  /**
-   * Returns the receipt of a snapshot that another run has stored under this run's S3 key. Fails if
-   * that snapshot comes from another cluster.
-   */
-  private Receipt useExistingOfThisCluster(
-      Run run, RunState progress, BucketObject existing, VaultClient vault)
+  private ClusterSecret readCredentials(Run run, StageTimer stages)
       throws IOException, InterruptedException {
-    ActiveNode node =
-        progress.stages().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
-    if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
-      progress.record(RunState.Stored.UNUSABLE);
-      throw new ExplainedException(
-          "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
-              .formatted(
-                  run.storage().location(existing.key()),
-                  ObjectMetadata.describeCluster(existing),
-                  node.address(),
-                  node.clusterId()));
-    }
-    return useExisting(run.name(), run, progress);
+    ClusterSecret secret =
+        stages.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
+    secret.warning().ifPresent(log::warn);
+    secret.unused().caWarnings().forEach(log::warn);
+    return secret;
   }
 
-  private Receipt useExisting(SnapshotName name, Run run, RunState progress)
+  private Receipt writeReceipt(Run run, RunState state, CommittedSnapshot snapshot)
       throws IOException, InterruptedException {
-    progress.record(RunState.Stored.EXISTING);
-    ReceiptWriter receipts = new ReceiptWriter(run, progress, name);
-    Receipt receipt = progress.stages().time(BackupStage.RECEIPT, receipts::findOrRebuild);
-    tagOldSnapshots(run, progress.stages());
+    ReceiptWriter receipts = new ReceiptWriter(run, state, run.name());
+    Receipt receipt = state.stages().time(BackupStage.RECEIPT, () -> receipts.write(snapshot));
+    state.record(RunState.Stored.WITH_RECEIPT);
+    warnings.aboutChanges(receipt);
     return receipt;
   }
 

@@ -13,9 +13,10 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.vault.login.RevocationResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(Run run, RunState progress, SnapshotName name) {
+record ReceiptWriter(Run run, RunState state, SnapshotName name) {
   /**
    * The delay between checks for a missing receipt. Another run may have stored the snapshot just
    * now, and may still be writing its receipt.
@@ -31,11 +32,20 @@ record ReceiptWriter(Run run, RunState progress, SnapshotName name) {
             name,
             snapshot.stored(),
             snapshot.content(),
-            progress.attempts(),
-            progress.tokenRevoked(),
-            progress.stages().durations());
+            state.attempts(),
+            state.revocation().flatMap(ReceiptWriter::tokenRevoked),
+            state.stages().durations());
     put(receipt, run.catalog().until(run.cleanUpDeadline()));
     return receipt;
+  }
+
+  /** Returns the receipt's field, which is absent if there was no token to revoke. */
+  private static Optional<Boolean> tokenRevoked(RevocationResult revocation) {
+    return switch (revocation) {
+      case RevocationResult.Revoked _ -> Optional.of(true);
+      case RevocationResult.Failed _ -> Optional.of(false);
+      case RevocationResult.NotNeeded _, RevocationResult.NotRenewed _ -> Optional.empty();
+    };
   }
 
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
@@ -74,7 +84,7 @@ record ReceiptWriter(Run run, RunState progress, SnapshotName name) {
   }
 
   private ExplainedException deleted() {
-    progress.record(RunState.Stored.UNUSABLE);
+    state.record(RunState.Stored.UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
             .formatted(name.key()));
@@ -87,17 +97,16 @@ record ReceiptWriter(Run run, RunState progress, SnapshotName name) {
         run.dependencies().progress().forStage(BackupStage.READ_BACK.label(), version.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
-      snapshot =
-          progress.stages().time(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
+      snapshot = state.stages().time(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
     } catch (DamagedArchiveException damaged) {
-      progress.record(RunState.Stored.UNUSABLE);
+      state.record(RunState.Stored.UNUSABLE);
       throw new ExplainedException(
           "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
               .formatted(name.key(), damaged.getMessage()),
           damaged);
     }
     Receipt receipt =
-        Receipt.of(name, version, snapshot, 1, Optional.empty(), progress.stages().durations());
+        Receipt.of(name, version, snapshot, 1, Optional.empty(), state.stages().durations());
     put(receipt, catalog);
     return receipt.with(ReceiptStatus.ALREADY_STORED);
   }

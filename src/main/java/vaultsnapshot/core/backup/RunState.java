@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Retries;
+import vaultsnapshot.core.vault.login.RevocationResult;
 
 /** How far one backup has come. Its receipt reports that, or else its error message. */
 final class RunState {
   private final StageTimer stages;
   private final Retries transferAttempts;
   private Stored stored = Stored.NOTHING;
-  private Optional<Boolean> tokenRevoked = Optional.empty();
+  private Optional<RevocationResult> revocation = Optional.empty();
 
   /** What this run has stored in the S3 bucket so far, as an error message reports it. */
   enum Stored {
@@ -70,13 +71,13 @@ final class RunState {
     return transferAttempts.attempts();
   }
 
-  void recordRevocation(Optional<Boolean> isRevoked) {
-    tokenRevoked = isRevoked;
+  void recordRevocation(RevocationResult result) {
+    revocation = Optional.of(result);
   }
 
-  /** Returns whether the Vault token was revoked; empty if there was no token to revoke. */
-  Optional<Boolean> tokenRevoked() {
-    return tokenRevoked;
+  /** Returns how the Vault session ended; empty until it has. */
+  Optional<RevocationResult> revocation() {
+    return revocation;
   }
 
   /** Returns an exception that says what failed and what is stored now. */

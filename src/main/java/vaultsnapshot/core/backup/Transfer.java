@@ -37,7 +37,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 final class Transfer {
   private final Run run;
-  private final RunState progress;
+  private final RunState state;
   private final StageTimer stages;
   private final VaultClient vault;
   private final Login login;
@@ -55,10 +55,10 @@ final class Transfer {
    * @param previous the newest snapshot in the bucket
    */
   Transfer(
-      Run run, RunState progress, VaultClient vault, Login login, Optional<BucketObject> previous) {
+      Run run, RunState state, VaultClient vault, Login login, Optional<BucketObject> previous) {
     this.run = run;
-    this.progress = progress;
-    this.stages = progress.stages();
+    this.state = state;
+    this.stages = state.stages();
     this.vault = vault;
     this.login = login;
     this.previous = previous;
@@ -68,7 +68,7 @@ final class Transfer {
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
       return switch (run.dependencies().settings().staging()) {
-        case STREAM -> progress.attempt(this::stream);
+        case STREAM -> state.attempt(this::stream);
         case TMP -> transferThroughFile();
       };
     } finally {
@@ -101,9 +101,9 @@ final class Transfer {
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
-      StagedSnapshot staged = progress.attempt(() -> downloadTo(file));
+      StagedSnapshot staged = state.attempt(() -> downloadTo(file));
       stages.run(BackupStage.REVOKE, this::endSession);
-      return progress.attempt(() -> uploadFile(staged));
+      return state.attempt(() -> uploadFile(staged));
     }
   }
 
@@ -147,13 +147,11 @@ final class Transfer {
       return;
     }
     BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
-    switch (session.get().until(run.revocationDeadline()).end()) {
-      case RevocationResult.Revoked _ -> progress.recordRevocation(Optional.of(true));
-      case RevocationResult.NotNeeded _ -> progress.recordRevocation(Optional.empty());
-      case RevocationResult.Failed failed -> {
-        progress.recordRevocation(Optional.of(false));
-        warnings.tokenNotRevoked(failed.reason());
-      }
+    RevocationResult revocation = session.get().until(run.revocationDeadline()).end();
+    state.recordRevocation(revocation);
+    switch (revocation) {
+      case RevocationResult.Revoked _, RevocationResult.NotNeeded _ -> {}
+      case RevocationResult.Failed failed -> warnings.tokenNotRevoked(failed.reason());
       case RevocationResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
     }
     session = Optional.empty();
@@ -217,10 +215,10 @@ final class Transfer {
           stages.time(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
-      progress.record(RunState.Stored.COMMITTED);
+      state.record(RunState.Stored.COMMITTED);
       return new CommittedSnapshot(snapshot, stored);
     } catch (UnclearCommitException | InterruptedException unanswered) {
-      progress.record(RunState.Stored.UNCLEAR);
+      state.record(RunState.Stored.UNCLEAR);
       throw unanswered;
     }
   }
