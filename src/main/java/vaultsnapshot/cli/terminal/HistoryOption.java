@@ -22,7 +22,11 @@ public final class HistoryOption {
   @Option(
       names = OPTION,
       paramLabel = "LOCATION",
-      description = "Read any tool's snapshots from this s3://BUCKET/PREFIX/ or directory.")
+      // picocli wraps after a colon, so the URI starts a line of its own.
+      description = {
+        "Read any tool's snapshots from this location:",
+        "  s3://BUCKET/PREFIX/ or a directory."
+      })
   private Optional<String> option = Optional.empty();
 
   private Optional<HistoryAddress> address = Optional.empty();

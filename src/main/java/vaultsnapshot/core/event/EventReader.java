@@ -133,9 +133,17 @@ public final class EventReader {
   private String action(String defaultAction, String otherAction) {
     Object action = value(ACTION).orElse(defaultAction);
     if (!action.equals(defaultAction) && !action.equals(otherAction)) {
+      boolean isForAudit = action.equals("audit") || action.equals("age");
       problems.add(
           "detail.action",
-          "is '" + action + "'. Use \"" + defaultAction + "\" or \"" + otherAction + '"');
+          "is '"
+              + action
+              + "'. Use \""
+              + defaultAction
+              + "\" or \""
+              + otherAction
+              + '"'
+              + (isForAudit ? ", or send this event to AuditFunction" : ""));
     }
     return action.toString();
   }

@@ -117,7 +117,7 @@ final class EventReaderTest {
         "{'detail':{'lable':'a'}}|detail has unknown keys: lable. The event's \"detail\" object accepts only: action, label",
         "{'detail':{'label':7}}|detail.label is '7'. Use 1 to 63",
         "{'detail':{'label':'Not A Label'}}|detail.label is 'Not A Label'",
-        "{'detail':{'action':'audit'}}|detail.action is 'audit'. Use \"backup\" or \"check\"",
+        "{'detail':{'action':'audit'}}|detail.action is 'audit'. Use \"backup\" or \"check\", or send this event to AuditFunction",
         "{'detail':{'action':'check','label':'a'}}|detail.action is \"check\", so the event",
         "{'source':'aws.s3','detail-type':'Object Created'}|source is 'aws.s3', which isn't allowed",
         "{'source':'aws.s3','Comment':'a','tf':{}}|source is 'aws.s3', which isn't allowed",

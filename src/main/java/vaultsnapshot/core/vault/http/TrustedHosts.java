@@ -52,7 +52,7 @@ public record TrustedHosts(VaultSettings settings) {
     List<URI> located = locate(leader);
     if (!contains(located.getFirst())) {
       throw new VaultException(
-          "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list)"
+          "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
               .formatted(prefix, leader, leader));
     }
     return located;

@@ -96,7 +96,11 @@ final class RedirectsTest {
     redirectTo(leader.addressAt("localhost") + SNAPSHOT);
     assertThatThrownBy(() -> download(TestVaultClient.withPublicCa(standby.address())))
         .is(TEMPORARY)
-        .hasMessageContainingAll("the leader " + leader.addressAt("localhost"), "to VAULT_ADDR");
+        .hasMessageContainingAll(
+            "the leader " + leader.addressAt("localhost"),
+            "to VAULT_ADDR",
+            "VaultAddr",
+            "allowed_hosts");
     assertThat(leader.requests()).isEmpty();
   }
 
