@@ -16,7 +16,6 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.RecoverRun;
@@ -53,11 +52,10 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
             inputs.clusterName(),
             List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
             TimeWindow.UNLIMITED,
-            plan()
-                .withNotices(
-                    inputs.access().gate().warningsAbout(file.checks()).stream()
-                        .filter(note -> note.is(Notice.UNPROVEN_CLUSTER_ID))
-                        .toList())
+            inputs
+                .access()
+                .gate()
+                .withWarnings(plan(), List.of(file.checks()))
                 .withNotices(
                     inputs.declined().noticesFor(plan(), file.location(), inputs.takenAt())),
             downtime,

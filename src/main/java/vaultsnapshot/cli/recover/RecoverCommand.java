@@ -152,6 +152,7 @@ public final class RecoverCommand implements Callable<Integer> {
               interaction.allows(Interaction.Question.OTHER_SEAL_KEY));
       try (VaultClient vault = planOptions.connect(text);
           SnapshotGate gate = prompts.gate(snapshot.file())) {
+        saved.ifPresent(plan -> gate.recall(plan.approved().plan()));
         ClusterAccess access = new ClusterAccess(text, input, vault, gate, snapshot.file());
         return recover(
                 arguments,

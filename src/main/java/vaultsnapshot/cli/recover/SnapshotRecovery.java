@@ -174,6 +174,7 @@ record SnapshotRecovery(
       List<Hint> hints)
       throws IOException, InterruptedException {
     SnapshotWithFile opened = planned.opened();
+    gate().checkPlan(opened.checked(), planned.run().plan());
     return new PreparedRecover(
         new PreparedRecover.Inputs(
             access(),

@@ -78,6 +78,7 @@ final class OptionalDecryption implements AutoCloseable {
         snapshot.isPresent() && comparison.source() != ClusterComparison.Source.OTHER_CLUSTER
             ? checks.attempt(() -> compare(snapshot.get(), openCurrent(cluster)))
             : Optional.empty();
+    gate.settleTwoKeys();
     return both.orElseGet(() -> Decrypted.withoutCluster(snapshot, checks.reason()));
   }
 

@@ -52,7 +52,9 @@ public record CheckPrompts(CommandContext context, Use use, boolean mayAsk) impl
   }
 
   private String mention(Note warning) {
-    return CheckTexts.of(warning);
+    String text = CheckTexts.of(warning);
+    context.dialog().mention(text);
+    return text;
   }
 
   @Override
@@ -96,13 +98,17 @@ public record CheckPrompts(CommandContext context, Use use, boolean mayAsk) impl
                   + anyway);
       case OTHER_ID_THAN_FIRST ->
           new ExplainedException("It has another cluster ID than the first snapshot." + anyway);
-      case OTHER_CLUSTER_ID -> new ExplainedException(Incident.OTHER_CLUSTER);
+      case TWO_SEAL_KEYS -> new ExplainedException(SealedSnapshot.TWO_SEAL_KEYS);
+      case OTHER_CLUSTER_ID, NO_CLUSTER_ID -> new ExplainedException(Incident.OTHER_CLUSTER);
       default -> new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
     };
   }
 
   @Override
   public void keyIsConfirmed(Seal seal) {
-    context.dialog().keyIsChecked(seal.keyId());
+    // Without a plan, there are no details that could name the key.
+    if (use != Use.READ) {
+      context.dialog().keyIsChecked(seal.keyId());
+    }
   }
 }

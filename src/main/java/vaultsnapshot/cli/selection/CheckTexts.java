@@ -48,6 +48,10 @@ public final class CheckTexts {
           "Warning: %s. Either the cluster was rebuilt in between, or one of them comes from another cluster or has a wrong time."
               .formatted(drop(note));
       case Notice.SEVERAL_CLUSTERS -> "Warning: " + severalClusters(warning, "");
+      case Notice.NO_CLUSTER_ID ->
+          "Warning: The snapshot has no cluster ID, although Vault and OpenBao always store one. Someone may have removed it to hide that the snapshot is another cluster's.";
+      case Notice.MAY_BE_OTHER_CLUSTER ->
+          "Warning: This plan changes access, and nothing shows that the snapshot is this cluster's. Check where the file came from.";
       default ->
           throw new IllegalArgumentException("Not a warning about a snapshot: " + note.code());
     };

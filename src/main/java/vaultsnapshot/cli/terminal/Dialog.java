@@ -45,6 +45,15 @@ public final class Dialog {
     return mentioned.add(line);
   }
 
+  /** Records a warning that is on the screen, so that a plan doesn't repeat it. */
+  public synchronized void mention(String line) {
+    mentioned.add(line);
+  }
+
+  public synchronized Set<String> mentioned() {
+    return Set.copyOf(mentioned);
+  }
+
   synchronized void addSource(String line) {
     sources.add(line);
   }

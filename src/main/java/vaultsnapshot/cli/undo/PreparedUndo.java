@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.trust.SnapshotChecks;
 import vaultsnapshot.recovery.undo.UndoRun;
 
 /** An {@code undo} plan, with everything that the CLI needs to show it and ask for approval. */
@@ -44,7 +45,8 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
       TemporarySnapshot file,
       String from,
       Optional<String> to,
-      List<PlanReport.Snapshot> snapshots) {}
+      List<PlanReport.Snapshot> snapshots,
+      List<SnapshotChecks> checks) {}
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) throws IOException {
@@ -54,7 +56,7 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
             inputs.clusterName(),
             inputs.snapshots(),
             arguments.window(),
-            plan(),
+            inputs.access().gate().withWarnings(plan(), inputs.checks()),
             downtime,
             planned.selection().excluded().stream().sorted().toList(),
             Suggestions.of(

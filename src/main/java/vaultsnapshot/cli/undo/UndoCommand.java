@@ -166,6 +166,7 @@ public final class UndoCommand implements Callable<Integer> {
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
           SnapshotGate gate = new SpareKeyOption().gate(text, Use.UNDO)) {
+        saved.ifPresent(plan -> gate.recall(plan.approved().plan()));
         ClusterAccess access = new ClusterAccess(text, input, vault, gate, Optional.empty());
         PlanExecution execution =
             new PlanExecution(

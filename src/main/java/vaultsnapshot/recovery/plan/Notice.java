@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
 import java.util.List;
+import java.util.Set;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /** A caveat about a mount, or about a whole plan or result. */
@@ -47,6 +48,9 @@ public enum Notice implements Note.Code {
   RAFT_INDEX_DROPS,
   /** A history's Raft index drops repeatedly. The values are as for a single drop. */
   SEVERAL_CLUSTERS,
+  NO_CLUSTER_ID,
+  /** The plan changes access, and neither a key nor an earlier snapshot ties it to the cluster. */
+  MAY_BE_OTHER_CLUSTER,
   /**
    * A later snapshot has a more recent copy of a deleted mount or transit key than the plan
    * recovers. The note's path is that mount or key, and its value is the last snapshot that
@@ -170,6 +174,30 @@ public enum Notice implements Note.Code {
   ACCESS_CHANGES_BLOCKED,
   LOST_WRITES,
   CLUSTER_NEEDS_ATTENTION;
+
+  /** The warnings that come from comparing a snapshot with those that are stored beside it. */
+  public static final Set<Note.Code> OF_NEIGHBORS =
+      Set.of(
+          OTHER_SEAL_KEY,
+          SEAL_KEY_NOT_COMPARED,
+          SEAL_KEY_UNCONFIRMED,
+          DOUBTFUL_TIME,
+          RAFT_INDEX_DROPS,
+          SEVERAL_CLUSTERS);
+
+  private static final Set<Note.Code> OF_SNAPSHOT =
+      Set.of(
+          OTHER_CLUSTER,
+          TWO_SEAL_KEYS,
+          SEAL_KEY_UNAVAILABLE,
+          SPARE_KEY_USED,
+          NO_CLUSTER_ID,
+          MAY_BE_OTHER_CLUSTER);
+
+  /** Returns whether a plan shows this warning where it names the snapshot. */
+  public static boolean isInHeader(Note notice) {
+    return OF_SNAPSHOT.contains(notice.code()) || OF_NEIGHBORS.contains(notice.code());
+  }
 
   /** Returns the caveats of recovering these mounts as a whole. */
   public static List<Note> ofWholeMounts(List<NamespacedMount> mounts) {

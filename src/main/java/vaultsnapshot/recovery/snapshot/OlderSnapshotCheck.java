@@ -86,7 +86,24 @@ record OlderSnapshotCheck(
       throw unverifiable(
           "it uses a different seal than the cluster, and that seal's key isn't available");
     }
+    // The seal's type is unencrypted, so claiming another must not avoid the check.
+    if (checksums.areSealedWithOneOf(current.sealKeys())) {
+      return Authenticity.AUTHENTIC;
+    }
+    if (hasClustersKey(ofRootKey) || hasClustersKey(ofChecksums)) {
+      throw SealedChecksums.changed();
+    }
     return Authenticity.UNCHECKED;
+  }
+
+  /** Returns whether a sealed part names a key of the cluster, or such a key opens it. */
+  private boolean hasClustersKey(Seal part) throws IOException {
+    if (current.sealKeys().seals().stream().anyMatch(own -> own.isNamedBy(part.keyId()))) {
+      return true;
+    }
+    Optional<byte[]> content = current.sealKeys().decryptIgnoringClaims(part.message());
+    content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
+    return content.isPresent();
   }
 
   /** Fails unless a current or former KMS or transit key of the cluster sealed the checksums. */

@@ -51,6 +51,9 @@ public final class SealedSnapshot {
   public static final String OTHER_CLUSTER =
       "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, see docs/recover/keys.md#snapshots-with-other-keys";
 
+  public static final String TWO_SEAL_KEYS =
+      "This cluster can't trust the snapshot, because the snapshot has two seal keys, and the cluster lacks the one that sealed its checksums. If this cluster is a test copy, refresh all of it with 'restore --copy'. Or make the source use one key, and take a new backup: see docs/recover/keys.md#two-static-keys";
+
   /**
    * Matches the storage keys of the entries that are kept in memory, because they are needed for
    * decryption or describe the cluster. The list of locked users in {@code core/login/} is left

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.trust;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -28,6 +29,20 @@ final class ClusterCheck {
         : new Finding(
             Result.OTHER_CLUSTER_ID,
             Notice.OTHER_CLUSTER.note(id, Json.text(claimed.get(), "name").orElse("")));
+  }
+
+  /**
+   * Returns whether nothing shows whose a snapshot is, and no other warning says so. Keys that a
+   * person has typed count as their choice of a cluster. In a bucket, the seal key's check speaks.
+   */
+  static boolean isUntied(CheckedSnapshot snapshot) {
+    SnapshotChecks checks = snapshot.checks();
+    return !snapshot.data().sealKeys().ofRootKey().hasEnteredKeys()
+        && checks.resultOf(Check.CHECKSUMS) != Result.SPARE_KEY_USED
+        && checks.neighbors().place() != Neighbors.Place.BUCKET
+        && checks.resultOf(Check.CLUSTER_ID).status() != Result.Status.FAILED
+        && Set.of(Result.NOT_RUN, Result.UNRELATED_KEYS)
+            .contains(checks.resultOf(Check.CLUSTER_KEYS));
   }
 
   static Finding ofKeys(Provenance provenance) {

@@ -40,21 +40,24 @@ public enum Reaction {
           LIKE_FIRST ->
           new Row(GO_ON, GO_ON, GO_ON, GO_ON, GO_ON, GO_ON);
 
-      case TWO_SEAL_KEYS -> new Row(WARN, WARN, WARN, WARN, REFUSE, WARN);
+      case TWO_SEAL_KEYS -> new Row(WARN, WARN, WARN, REFUSE, REFUSE, WARN);
       case SEAL_KEY_UNAVAILABLE, SPARE_KEY_USED -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
-      case OTHER_KMS_KEY -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, ASK);
-      case WITNESS_UNREADABLE -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, WARN);
+      case OTHER_KMS_KEY -> new Row(WARN, WARN, ASK, ASK, GO_ON, ASK);
+      case OTHER_TRANSIT_KEY -> new Row(WARN, WARN, WARN, WARN, GO_ON, WARN);
+      case WITNESS_UNREADABLE -> new Row(WARN, WARN, ASK, ASK, GO_ON, WARN);
       case WITNESS_DENIED -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, WARN);
       case NO_WITNESS, LISTING_DENIED -> new Row(GO_ON, WARN, WARN, WARN, GO_ON, WARN);
 
       case INDEX_DROPS -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
+      case NO_CLUSTER_ID -> new Row(WARN, WARN, WARN, WARN, REFUSE, WARN);
       case OTHER_CLUSTER_ID -> new Row(GO_ON, GO_ON, WARN, WARN, REFUSE, COPY_OR_MOVE);
 
       case SOURCE_KEYS -> new Row(GO_ON, GO_ON, GO_ON, GO_ON, REFUSE, COPY_OR_MOVE);
       case ONLY_SEAL_KEY -> new Row(GO_ON, GO_ON, GO_ON, REFUSE, REFUSE, GO_ON);
       case UNRELATED_KEYS -> new Row(GO_ON, GO_ON, GO_ON, REFUSE, REFUSE, COPY_OR_MOVE);
+      case NOT_TIED -> new Row(GO_ON, GO_ON, WARN, GO_ON, GO_ON, GO_ON);
       case UNPROVEN_CLUSTER_ID -> new Row(GO_ON, GO_ON, WARN, REFUSE, REFUSE, COPY_OR_MOVE);
 
       case OTHER_KEYS_THAN_FIRST, OTHER_ID_THAN_FIRST ->

@@ -12,6 +12,7 @@ public enum Result {
 
   SAME_SEAL_KEY(Status.PASSED),
   OTHER_KMS_KEY(Status.FAILED),
+  OTHER_TRANSIT_KEY(Status.FAILED),
   NO_WITNESS(Status.NOT_CHECKED),
   /** A forger could have caused this, so it doesn't count as a match. */
   WITNESS_UNREADABLE(Status.NOT_CHECKED),
@@ -25,12 +26,14 @@ public enum Result {
 
   SAME_CLUSTER_ID(Status.PASSED),
   OTHER_CLUSTER_ID(Status.FAILED),
+  NO_CLUSTER_ID(Status.FAILED),
 
   OWN_KEYS(Status.PASSED),
   SOURCE_KEYS(Status.PASSED),
   ONLY_SEAL_KEY(Status.FAILED),
   UNRELATED_KEYS(Status.FAILED),
   UNPROVEN_CLUSTER_ID(Status.FAILED),
+  NOT_TIED(Status.NOT_CHECKED),
 
   LIKE_FIRST(Status.PASSED),
   OTHER_KEYS_THAN_FIRST(Status.FAILED),

@@ -8,7 +8,9 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
  * Keeps a search of {@code --history} to the cluster of its first snapshot. Several clusters may
@@ -16,14 +18,19 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  */
 public final class SameCluster implements AutoCloseable {
   private final Reactions reactions;
+  private final SealServices services;
   private final Seal seal;
+  private final Keyring keyring;
   private final Optional<String> clusterId;
   private final List<byte[]> keys;
 
-  SameCluster(Reactions reactions, Seal seal, OpenSnapshot first) throws IOException {
+  SameCluster(Reactions reactions, SealServices services, Seal seal, OpenSnapshot first)
+      throws IOException {
     this.reactions = reactions;
+    this.services = services;
     this.seal = seal;
     this.clusterId = first.clusterId();
+    this.keyring = new Keyring(first.keyring());
     this.keys = first.unsealKeys().stream().map(byte[]::clone).toList();
   }
 
@@ -42,6 +49,11 @@ public final class SameCluster implements AutoCloseable {
     }
     OpenSnapshot opened = opener.run();
     try {
+      // A cluster that switches to another transit key keeps its keyring.
+      if (!keyring.sharesKeyWith(opened.keyring())
+          && !services.transitKeyOf(seal).equals(services.transitKeyOf(file.read().seal()))) {
+        report(file, Result.OTHER_KEYS_THAN_FIRST);
+      }
       report(
           file,
           opened.clusterId().equals(clusterId) ? Result.LIKE_FIRST : Result.OTHER_ID_THAN_FIRST);
@@ -71,6 +83,7 @@ public final class SameCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    keyring.close();
     keys.forEach(key -> Arrays.fill(key, (byte) 0));
   }
 }

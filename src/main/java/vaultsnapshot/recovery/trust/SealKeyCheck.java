@@ -2,24 +2,55 @@ package vaultsnapshot.recovery.trust;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
 
 /**
  * Compares a snapshot's seal key with that of earlier snapshots.
  *
  * <p>With a seal such as AWS KMS, the snapshot itself names the key that decrypts it. Anybody who
- * can write to the bucket can therefore add a snapshot that is sealed with their own key.
+ * can write to the bucket can therefore add a snapshot that is sealed with their own key. The same
+ * goes for a transit seal, if the user has configured a second cluster's key too.
  */
-record SealKeyCheck(Seal seal, Neighbors neighbors) {
+record SealKeyCheck(Seal seal, Neighbors neighbors, SealServices services) {
   Finding run() throws InterruptedException {
-    if (!seal.choosesItsKey() || neighbors.place() == Neighbors.Place.SINGLE_FILE) {
-      return Finding.NOT_RUN;
+
+    if (seal.choosesItsKey()) {
+      return compareKmsKey();
     }
-    return compareKmsKey();
+    Optional<String> transitKey = services.transitKeyOf(seal);
+    return transitKey.isPresent() ? compareTransitKey(transitKey.get()) : Finding.NOT_RUN;
+  }
+
+  /** The user has chosen these keys, so only a witness with another one of them is a finding. */
+  private Finding compareTransitKey(String key) throws InterruptedException {
+    Finding finding = Finding.NOT_RUN;
+    for (Neighbors.Witness witness : ifReadable(neighbors::witnesses).orElse(List.of())) {
+      Optional<String> other = ifReadable(witness.seal()).flatMap(services::transitKeyOf);
+      if (other.isPresent() && !other.get().equals(key)) {
+        return new Finding(
+            Result.OTHER_TRANSIT_KEY,
+            differs("transit key " + key, witness, "transit key " + other.get()));
+      }
+      if (other.isPresent() && !isInDirectory()) {
+        finding = new Finding(Result.SAME_SEAL_KEY);
+      }
+    }
+    return finding;
+  }
+
+  private static <T> Optional<T> ifReadable(Task<T> read) throws InterruptedException {
+    try {
+      return Optional.of(read.run());
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 
   private Finding compareKmsKey() throws InterruptedException {

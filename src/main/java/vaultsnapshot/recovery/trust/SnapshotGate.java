@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -27,6 +30,13 @@ public final class SnapshotGate implements AutoCloseable {
 
   /** The seal keys that were accepted, so that a command compares and asks only once for each. */
   private final Map<Seal, Finding> acceptedSeals;
+
+  /**
+   * The snapshot with two seal keys whose checksums a key of the running cluster may still open.
+   */
+  private Optional<SnapshotChecks> undecided = Optional.empty();
+
+  private List<Note> recalled = List.of();
 
   public SnapshotGate(Use use, CheckDialog dialog, SnapshotUnsealer unsealer) {
     this(new Reactions(use, dialog), unsealer, new LinkedHashMap<>());
@@ -69,7 +79,16 @@ public final class SnapshotGate implements AutoCloseable {
   /** Opens a snapshot with a newer one's keyring if possible, and otherwise with its own seal. */
   public CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newer)
       throws IOException, InterruptedException {
-    return checked(file, () -> unsealer.unsealOlder(file.read(), newer));
+    return checked(
+        file,
+        () -> {
+          OpenSnapshot opened = unsealer.unsealOlder(file.read(), newer);
+          // A shared encryption key says more than the witnesses could.
+          if (!opened.keyring().sharesKeyWith(newer.keyring())) {
+            checkSealKey(file.checks(), file.read().seal());
+          }
+          return opened;
+        });
   }
 
   /**
@@ -116,13 +135,26 @@ public final class SnapshotGate implements AutoCloseable {
 
   private CheckedSnapshot checked(UntrustedSnapshot file, Task<OpenSnapshot> unseal)
       throws IOException, InterruptedException {
+    settleTwoKeys();
     SnapshotChecks checks = file.checks();
     if (!checks.has(Check.RAFT_INDEX)) {
       checkTime(checks);
     }
     OpenSnapshot opened = unseal.run();
     try {
-      reactions.apply(checks, Check.CHECKSUMS, ofChecksums(file.read(), opened));
+      Finding checksums = ofChecksums(file.read(), opened);
+      if (checksums.result() == Result.TWO_SEAL_KEYS && reactions.use().mayCompareKeys()) {
+        checks.put(Check.CHECKSUMS, checksums);
+        undecided = Optional.of(checks);
+      } else {
+        reactions.apply(checks, Check.CHECKSUMS, checksums);
+      }
+      if (!opened.entries().containsKey(OpenSnapshot.CLUSTER)) {
+        reactions.apply(
+            checks,
+            Check.CLUSTER_ID,
+            new Finding(Result.NO_CLUSTER_ID, Notice.NO_CLUSTER_ID.note()));
+      }
       return new CheckedSnapshot(opened, checks);
     } catch (IOException | InterruptedException | RuntimeException refused) {
       opened.close();
@@ -166,21 +198,28 @@ public final class SnapshotGate implements AutoCloseable {
   /** Checks the seal key now, for a command that may use a snapshot without decrypting it. */
   public void checkSealKey(SnapshotChecks checks, Seal seal)
       throws IOException, InterruptedException {
-    if (reactions.ignores(Result.OTHER_KMS_KEY)) {
+    if (reactions.ignores(Result.OTHER_KMS_KEY)
+        || checks.neighbors().place() == Neighbors.Place.SINGLE_FILE) {
       return;
     }
     for (Map.Entry<Seal, Finding> accepted : acceptedSeals.entrySet()) {
-      if (accepted.getKey().hasKeyOf(seal)) {
+      if (haveSameKey(accepted.getKey(), seal)) {
         checks.put(Check.SEAL_KEY, accepted.getValue());
         return;
       }
     }
-    Finding finding = new SealKeyCheck(seal, checks.neighbors()).run();
+    Finding finding = new SealKeyCheck(seal, checks.neighbors(), services()).run();
     reactions.apply(checks, Check.SEAL_KEY, finding);
     acceptedSeals.put(seal, finding);
     if (finding.result() == Result.SAME_SEAL_KEY) {
       reactions.dialog().keyIsConfirmed(seal);
     }
+  }
+
+  private boolean haveSameKey(Seal one, Seal other) {
+    return one.equals(other)
+        || (one.hasKeyOf(other)
+            && services().transitKeyOf(one).equals(services().transitKeyOf(other)));
   }
 
   /** Compares a snapshot's cluster ID with the running cluster's, which is empty if unknown. */
@@ -196,13 +235,55 @@ public final class SnapshotGate implements AutoCloseable {
   public Provenance compareKeys(CheckedSnapshot snapshot, OpenSnapshot cluster)
       throws IOException, InterruptedException {
     Provenance provenance = Provenance.of(snapshot.data(), cluster);
+    if (provenance.isAuthentic()) {
+      snapshot.checks().put(Check.CHECKSUMS, new Finding(Result.AUTHENTIC));
+    }
+    settleTwoKeys();
     reactions.apply(snapshot.checks(), Check.CLUSTER_KEYS, ClusterCheck.ofKeys(provenance));
     return provenance;
   }
 
+  /** Reacts to a snapshot with two seal keys, once the cluster's were tried or won't be. */
+  public void settleTwoKeys() throws IOException, InterruptedException {
+    Optional<SnapshotChecks> checks = undecided;
+    undecided = Optional.empty();
+    if (checks.isPresent()) {
+      reactions.apply(checks.get(), Check.CHECKSUMS, checks.get().get(Check.CHECKSUMS));
+    }
+  }
+
+  /** Completes a snapshot's checks before its plan is shown. */
+  public void checkPlan(CheckedSnapshot snapshot, Plan plan)
+      throws IOException, InterruptedException {
+    settleTwoKeys();
+    if (plan.changes().stream().anyMatch(change -> change.access().isPresent())
+        && ClusterCheck.isUntied(snapshot)) {
+      reactions.apply(
+          snapshot.checks(),
+          Check.CLUSTER_KEYS,
+          new Finding(Result.NOT_TIED, Notice.MAY_BE_OTHER_CLUSTER.note()));
+    }
+  }
+
+  /** Keeps the warnings of a saved plan that this run can't find again without the same history. */
+  public void recall(Plan saved) {
+    recalled =
+        saved.notices().stream().filter(note -> Notice.OF_NEIGHBORS.contains(note.code())).toList();
+  }
+
+  /** Returns a plan with the warnings about its snapshots. */
+  public Plan withWarnings(Plan plan, List<SnapshotChecks> snapshots) {
+    Stream<Note> found = snapshots.stream().flatMap(checks -> warningsAbout(checks).stream());
+    return plan.withNotices(
+        Stream.concat(found, recalled.stream())
+            .distinct()
+            .filter(warning -> !plan.notices().contains(warning))
+            .toList());
+  }
+
   /** Begins a search that stays with this snapshot's cluster. The caller closes the result. */
   public SameCluster searchFrom(SealedSnapshot sealed, OpenSnapshot first) throws IOException {
-    return new SameCluster(reactions, sealed.seal(), first);
+    return new SameCluster(reactions, services(), sealed.seal(), first);
   }
 
   /** Returns what a plan from this snapshot must warn about. */
@@ -220,6 +301,11 @@ public final class SnapshotGate implements AutoCloseable {
 
   @Override
   public void close() {
+    // A command that ends early has still used the snapshot.
+    undecided
+        .flatMap(checks -> checks.get(Check.CHECKSUMS).warning())
+        .ifPresent(reactions.dialog()::warn);
+    undecided = Optional.empty();
     unsealer.close();
   }
 }

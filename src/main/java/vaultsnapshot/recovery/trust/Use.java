@@ -9,5 +9,10 @@ public enum Use {
   RECOVER,
   RECOVER_WHOLE,
   UNDO,
-  RESTORE
+  RESTORE;
+
+  /** Returns whether the command may get the running cluster's keys after it opens a snapshot. */
+  boolean mayCompareKeys() {
+    return this == RECOVER || this == RECOVER_WHOLE || this == RESTORE;
+  }
 }

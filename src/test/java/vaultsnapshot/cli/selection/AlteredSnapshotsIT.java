@@ -219,7 +219,8 @@ final class AlteredSnapshotsIT {
         "recover kv/db --overwrite --yes",
         "undo newest --dry-run",
         "restore newest --dry-run",
-        "verify newest --decrypt"
+        "verify newest --decrypt",
+        "diff newest"
       })
   void oldSnapshotUnderANewNameOnlyWarns(String command) {
     upload(old);
@@ -227,7 +228,7 @@ final class AlteredSnapshotsIT {
     Result done = succeed(script(production, command));
 
     assertThat(done.err()).containsOnlyOnce(DOUBTFUL_TIME).contains("rebuilt");
-    assertThat(done.out()).doesNotContain(DOUBTFUL_TIME);
+    assertThat(done.out().contains(DOUBTFUL_TIME)).isEqualTo(command.matches("(recover|undo) .*"));
   }
 
   @Test

@@ -13,6 +13,8 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class BucketNeighborsTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();
@@ -40,7 +42,11 @@ final class BucketNeighborsTest {
         new BucketNeighbors(bucket::catalog, name, bucket.catalog().find(name).orElseThrow());
     Seal seal = OpenableSnapshots.sealed(forged).seal();
 
-    assertThat(new SealKeyCheck(seal, neighbors).run().result()).isEqualTo(Result.OTHER_KMS_KEY);
+    assertThat(
+            new SealKeyCheck(seal, neighbors, new SealServices(NoAws.sealAccess(), _ -> {}))
+                .run()
+                .result())
+        .isEqualTo(Result.OTHER_KMS_KEY);
   }
 
   private String store(String time, byte[] content) {

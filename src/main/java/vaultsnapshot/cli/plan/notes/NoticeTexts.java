@@ -58,7 +58,9 @@ public final class NoticeTexts {
           SEAL_KEY_UNCONFIRMED,
           DOUBTFUL_TIME,
           RAFT_INDEX_DROPS,
-          SEVERAL_CLUSTERS ->
+          SEVERAL_CLUSTERS,
+          NO_CLUSTER_ID,
+          MAY_BE_OTHER_CLUSTER ->
           CheckTexts.of(note.note());
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"

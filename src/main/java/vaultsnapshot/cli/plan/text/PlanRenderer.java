@@ -38,6 +38,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param sources the snapshots whose locations the header shows
  * @param explanations what the command has held back for the plan's details
+ * @param onScreen the warnings that the plan's reader has already seen
  */
 public record PlanRenderer(
     PlanReport report,
@@ -45,7 +46,8 @@ public record PlanRenderer(
     Instant now,
     Placement placement,
     List<PlanReport.Snapshot> sources,
-    List<String> explanations) {
+    List<String> explanations,
+    Set<String> onScreen) {
 
   private static final int PROMPT_LINES = 2;
   private static final int PROMPT_WIDTH = 80;
@@ -70,7 +72,7 @@ public record PlanRenderer(
   }
 
   public PlanRenderer(PlanReport report, Layout layout, Instant now) {
-    this(report, layout, now, Placement.COMPLETE, List.of(), List.of());
+    this(report, layout, now, Placement.COMPLETE, List.of(), List.of(), Set.of());
   }
 
   /** Returns a renderer that adds the texts that the command has held back for this plan. */
@@ -85,7 +87,8 @@ public record PlanRenderer(
             : report.snapshots().stream()
                 .filter(snapshot -> !context.dialog().wasTyped(snapshot.location()))
                 .toList(),
-        placement.prints(TextKind.EXPLANATION) ? context.dialog().details() : List.of());
+        placement.prints(TextKind.EXPLANATION) ? context.dialog().details() : List.of(),
+        context.layouts().areMerged() ? context.dialog().mentioned() : Set.of());
   }
 
   /** Returns the plan with all of its items, but without routine notices. */
@@ -165,15 +168,16 @@ public record PlanRenderer(
                 cluster.namespace().isEmpty()
                     ? ""
                     : ", only namespace " + SafeText.word(cluster.namespace()));
-    Stream<String> otherCluster =
+    Stream<String> doubts =
         report.plan().notices().stream()
-            .filter(notice -> notice.is(Notice.OTHER_CLUSTER))
-            .map(notice -> NoteText.ofNotice(report, notice));
+            .filter(Notice::isInHeader)
+            .map(notice -> NoteText.ofNotice(report, notice))
+            .filter(warning -> !onScreen.contains(warning));
     return join(
         Line.wrap("", text, Colour.NONE, layout),
         period(),
         Line.wrap("", String.join("\n", explanations), Colour.NONE, layout),
-        warnings(otherCluster),
+        warnings(doubts),
         List.of(Line.EMPTY));
   }
 
@@ -247,7 +251,7 @@ public record PlanRenderer(
     boolean isBrief = caveats == Caveats.BRIEF;
     int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
-        .filter(notice -> !notice.is(Notice.OTHER_CLUSTER))
+        .filter(notice -> !Notice.isInHeader(notice))
         .filter(notice -> !notice.is(Notice.OVERWRITE_ASSUMED))
         .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
         .collect(

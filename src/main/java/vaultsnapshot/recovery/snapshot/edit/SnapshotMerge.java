@@ -20,6 +20,7 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -169,7 +170,10 @@ public final class SnapshotMerge {
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
     Provenance provenance = Provenance.of(older, current);
     if (!provenance.allowsPause()) {
-      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
+      boolean hasUnknownKey =
+          older.authenticity() == Authenticity.SECOND_KEY && !provenance.isAuthentic();
+      throw new ExplainedException(
+          hasUnknownKey ? SealedSnapshot.TWO_SEAL_KEYS : SealedSnapshot.OTHER_CLUSTER);
     }
     List<String> prefixes = new ArrayList<>(copied);
     prefixes.add("core/mounts");

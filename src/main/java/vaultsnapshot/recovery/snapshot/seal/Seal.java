@@ -107,6 +107,11 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isFound() && type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
 
+  /** Returns whether a key ID is this seal's. One that is only a version names no key. */
+  public boolean isNamedBy(String otherKeyId) {
+    return !stableKeyId().isEmpty() && hasKeyOf(new Seal(type, otherKeyId.strip(), rootKey));
+  }
+
   /**
    * Returns whether a service would decrypt the messages of both seals with the same key. Unlike
    * {@link #hasKeyOf}, this tells transit keys apart.

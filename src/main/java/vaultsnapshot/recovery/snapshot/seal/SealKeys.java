@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 
 /**
  * The seal keys that opened a snapshot, or the access to them. There are two if the seal's key
@@ -89,6 +90,27 @@ public record SealKeys(
     Optional<byte[]> content = decryptWithOwnKey(other);
     content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
     return content.isPresent();
+  }
+
+  /**
+   * Decrypts a message only with one of these keys, whatever seal type and key its snapshot claims.
+   * The caller zeroes the result.
+   */
+  public Optional<byte[]> decryptIgnoringClaims(SealedMessage message) throws IOException {
+    if (!message.isWellFormed() || message.needsService() == ofRootKey.hasEnteredKeys()) {
+      return Optional.empty();
+    }
+    if (!message.hasWrappedKey() || !ofRootKey.choosesItsKey()) {
+      return decryptWithOwnKey(Seal.of(ofRootKey.type(), message));
+    }
+    for (Seal own : seals()) {
+      try {
+        return message.open((_, wrappedKey) -> unwrapper.unwrap(own.keyId(), wrappedKey));
+      } catch (DamagedArchiveException | UnavailableKeyException ofOtherKey) {
+        // A service refuses what another key has wrapped.
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns whether a service would decrypt another seal's message with one of these keys. */

@@ -60,6 +60,20 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
   }
 
   /**
+   * Returns which of several configured transit keys a seal has. Returns nothing for another type
+   * of seal, if only one key is configured, or if none works.
+   */
+  public Optional<String> transitKeyOf(Seal seal) {
+    try {
+      return seal.isTransit()
+          ? new TransitSeal(access.variables(), _ -> {}).keyAmongSeveral(seal.message())
+          : Optional.empty();
+    } catch (IOException noAccess) {
+      return Optional.empty();
+    }
+  }
+
+  /**
    * Returns whether the user's credentials can use this seal's external key to decrypt the root
    * key. This is false for a Shamir seal.
    */

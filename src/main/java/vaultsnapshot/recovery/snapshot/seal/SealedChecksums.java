@@ -19,6 +19,11 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
     return equal(message.decrypt(key));
   }
 
+  /** Returns whether one of these keys decrypts the sealed checksums, and they match SHA256SUMS. */
+  public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
+    return equal(keys.decryptIgnoringClaims(message));
+  }
+
   private boolean equal(Optional<byte[]> decrypted) {
     return decrypted.map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
   }

@@ -91,6 +91,14 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
         .equals(decrypt(settings, other).map(Decrypted::key));
   }
 
+  /** Returns the name of the key that decrypts a message, if the user has configured several. */
+  Optional<String> keyAmongSeveral(SealedMessage message) throws IOException {
+    Settings settings = settings();
+    return settings.keys().size() > 1
+        ? decrypt(settings, message).map(Decrypted::key)
+        : Optional.empty();
+  }
+
   /**
    * Decrypts a message with the first configured transit key that fits, or returns nothing if none
    * does. There can be several, because the snapshot and the target cluster can use different
