@@ -57,7 +57,8 @@ record TranslationOffer(ClusterAccess access, Interaction mode, RecoveryRequest 
         replace(request.typed(), meant),
         replace(request.oldCredentials(), meant),
         request.version(),
-        request.permissions());
+        request.permissions(),
+        request.choice());
   }
 
   private void warnAboutOtherHosts(List<String> typed) {
@@ -89,7 +90,8 @@ record TranslationOffer(ClusterAccess access, Interaction mode, RecoveryRequest 
         && !mode.confirm()
         && translation.isIn(request.api().namespace())
         && request.typed().paths().stream().noneMatch(WantedPath::isCopy)
-        && !(request.version().isPresent() && translation.meant().isFolder());
+        && !((request.version().isPresent() || request.choice().hasFields())
+            && translation.meant().isFolder());
   }
 
   private Selection replace(Selection selection, Map<String, String> meant) {

@@ -53,6 +53,15 @@ public enum Problem implements Note.Code {
    * the secret must be rolled back to it.
    */
   VERSION_STILL_HELD,
+  /** The snapshot's KV secret lacks chosen fields. The note's values are their names. */
+  FIELDS_NOT_IN_SNAPSHOT,
+  /** The cluster's KV version lacks chosen fields. The note's values are their names. */
+  FIELDS_NOT_IN_VERSION,
+  NO_CURRENT_VALUE,
+  /** The chosen KV version is soft-deleted. The note's value is its number. */
+  LIVE_VERSION_DELETED,
+  /** The cluster has no data for the chosen KV version. The note's value is its number. */
+  LIVE_VERSION_MISSING,
   /** The item needs a mount that no longer exists. The note's path is the mount. */
   MOUNT_MISSING,
   /**

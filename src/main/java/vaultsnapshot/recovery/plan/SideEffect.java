@@ -18,6 +18,22 @@ public enum SideEffect implements Note.Code {
    * the other values are the times of the most recent ones.
    */
   REVERTS_WRITES,
+  /** Only some fields of a KV secret are written. The note's values are their names. */
+  ONLY_FIELDS,
+  /**
+   * The recovered fields come from a KV version that several writes followed. The note's value is
+   * their number.
+   */
+  HAS_LATER_VERSIONS,
+  /**
+   * The value comes from the running cluster. The note's values are its version's number and time.
+   */
+  FROM_LIVE_VERSION,
+  /**
+   * Numbers are written as KV v2 returned them, which may be rounded. The note's values are the
+   * names of their fields.
+   */
+  MAY_ROUND_NUMBERS,
   DESTROYS_VERSIONS,
   /**
    * The new KV version exceeds {@code max_versions}, so Vault permanently deletes the oldest

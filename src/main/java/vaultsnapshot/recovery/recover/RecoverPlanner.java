@@ -90,7 +90,8 @@ public final class RecoverPlanner {
             spell(typed.typed()),
             spell(typed.oldCredentials()),
             typed.version(),
-            typed.permissions());
+            typed.permissions(),
+            typed.choice());
     this.liveMounts = new LiveMounts(request.api());
     AtomicInteger compared = new AtomicInteger();
     this.onCompared = () -> progress.accept(compared.incrementAndGet());

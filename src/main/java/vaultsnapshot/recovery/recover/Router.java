@@ -106,6 +106,9 @@ final class Router {
     if (request.version().isPresent() && (isMount || !kind.equals(Optional.of(ApiKind.KV)))) {
       throw new InvalidInputException("--secret-version needs the path of one KV secret");
     }
+    if (request.choice().hasFields() && (isMount || !kind.equals(Optional.of(ApiKind.KV)))) {
+      throw new InvalidInputException("--field needs the path of one KV secret");
+    }
     Optional<String> incomplete = home.whyIncomplete(mount.entry());
     if (incomplete.isPresent() && (isMount || wanted.isFolder())) {
       return new Route.Absent(List.of(Problem.ERROR.note(incomplete.get())));

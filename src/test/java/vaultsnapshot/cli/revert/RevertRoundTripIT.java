@@ -157,6 +157,8 @@ final class RevertRoundTripIT {
       case RESETS_TO_DEFAULTS -> Fixture.FIRST_SETTINGS;
       case UNDELETES ->
           new Exemption("Only without --overwrite. The value stays, as in SOFT_DELETED.");
+      case ONLY_FIELDS, HAS_LATER_VERSIONS, FROM_LIVE_VERSION, MAY_ROUND_NUMBERS ->
+          new Exemption("Only with --field or --live-version, whose runs ChosenFieldsIT reverts.");
       case TAKES_ALIAS -> new Exemption("Only without a pause, for an entity that stays.");
       case GAINS_ALIAS_MEMBERS, REGAINS_ALIAS_MEMBERS ->
           new Exemption("The same write as in GROUP_ALIAS, with other members.");

@@ -77,6 +77,21 @@ final class ProblemTexts {
           "The current value differs from the snapshot. To replace it, "
               + note.recover(Flag.OVERWRITE);
       case VERSION_STILL_HELD -> kvCommands(note);
+      case FIELDS_NOT_IN_SNAPSHOT ->
+          "In this snapshot, %s lacks %s.".formatted(note.ownPath(), note.values());
+      case FIELDS_NOT_IN_VERSION ->
+          "That version lacks %s. Check the spelling, or choose another version."
+              .formatted(note.values());
+      case NO_CURRENT_VALUE ->
+          "The current value is deleted or unreadable, so its other fields can't be kept. Undelete it first, or omit --field to recover the whole secret.";
+      case LIVE_VERSION_DELETED ->
+          "Version %s is deleted. To use it, undelete it first:%s"
+              .formatted(
+                  note.value(0),
+                  note.vault("kv undelete -versions=" + note.value(0), note.ownPath()));
+      case LIVE_VERSION_MISSING ->
+          "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
+              .formatted(note.value(0), note.vault("kv metadata get", note.ownPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
               .formatted(note.paths(), note.includingOthers());

@@ -19,6 +19,15 @@ final class SideEffectTexts {
                   : "current version %s stays in its history")
               .formatted(note.value(0));
       case REVERTS_WRITES -> revertedWrites(note);
+      case ONLY_FIELDS ->
+          "recovers only %s, and keeps all other fields and the metadata".formatted(note.values());
+      case HAS_LATER_VERSIONS ->
+          "was written %s since the recovered version, so a later one may have newer values"
+              .formatted(note.count(0, "time"));
+      case FROM_LIVE_VERSION ->
+          "uses version %s (written %s)".formatted(note.value(0), note.value(1));
+      case MAY_ROUND_NUMBERS ->
+          "Vault's API rounds large numbers, so this write may round those in " + note.values();
       case DESTROYS_VERSIONS ->
           "lowers max_versions, so writing a value permanently deletes the oldest versions";
       case EVICTS_VERSIONS ->

@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -35,6 +36,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.write.api.SecretEdit;
+import vaultsnapshot.recovery.write.api.SecretInCluster;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /** The secrets of a KV engine. */
@@ -64,14 +67,24 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     this.secrets = new KvSecrets(source.home());
     this.oldSettings = secrets.engineSettings(source.mount.entry());
     requireNoApiPath();
+    if (choice().hasFields() && !source.live.exists()) {
+      throw new ExplainedException(
+          "--field needs a current value, but your token sees no mount at %s. To recover the whole secret, omit --field."
+              .formatted(Printable.shellWord(source.show(""))));
+    }
     boolean getsOldSettings =
         !source.live.exists()
-            || (source.request.overwrites(source.mount.pathText() + SETTINGS)
+            || (!choice().hasFields()
+                && source.request.overwrites(source.mount.pathText() + SETTINGS)
                 && source.selects(SETTINGS)
                 && source.targetOf(SETTINGS).equals(SETTINGS)
                 && !oldSettings.isEmpty()
                 && !source.live.readConfig().isEmpty());
     this.engineConfig = getsOldSettings ? oldSettings : source.live.readConfig();
+  }
+
+  private SecretChoice choice() {
+    return source.request.choice();
   }
 
   private void requireNoApiPath() throws ExplainedException {
@@ -91,7 +104,14 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
         mount,
         source.typedNames(),
         this,
-        (path, secret) -> receiver.accept(item(path.substring(mount.path().length()), secret)));
+        (path, secret) -> {
+          String name = path.substring(mount.path().length());
+          if (choice().hasFields()) {
+            readFields(name, secret.read(), receiver);
+          } else {
+            receiver.accept(item(name, secret));
+          }
+        });
     for (Map.Entry<String, JsonObject> secret : withoutVersions.entrySet()) {
       receiver.accept(
           new ApiItem(
@@ -100,6 +120,24 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                   new LiveSecret(source.live, target, engineConfig)
                       .compareWithoutValue(secret.getValue())));
     }
+  }
+
+  /** A secret that lacks a chosen field counts as absent, so that older snapshots are searched. */
+  private void readFields(String name, KvSecret secret, Receiver<ApiItem> receiver)
+      throws IOException, InterruptedException {
+    List<String> missing = choice().missingFrom(secret.data());
+    if (!missing.isEmpty()) {
+      unreadable.put(name, Problem.FIELDS_NOT_IN_SNAPSHOT.listing(missing));
+      return;
+    }
+    boolean isSameMount = source.live.uuid().equals(source.mount.uuid());
+    receiver.accept(
+        new ApiItem(
+            name,
+            target ->
+                new SecretEdit(
+                        new SecretInCluster(source.live, target), engineConfig, choice().fields())
+                    .fromSnapshot(secret, isSameMount)));
   }
 
   @Override
@@ -118,7 +156,9 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (!wants(name)) {
       return Optional.empty();
     }
-    if (secret.currentVersion() == 0 && source.request.version().isEmpty()) {
+    if (secret.currentVersion() == 0
+        && source.request.version().isEmpty()
+        && !choice().hasFields()) {
       withoutVersions.put(name, secret.settings());
       return Optional.empty();
     }
@@ -196,7 +236,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
 
   @Override
   public List<ApiItem> settings() throws IOException, InterruptedException {
-    if (!source.live.isVersioned() || oldSettings.isEmpty()) {
+    if (!source.live.isVersioned() || oldSettings.isEmpty() || choice().hasFields()) {
       return List.of();
     }
 

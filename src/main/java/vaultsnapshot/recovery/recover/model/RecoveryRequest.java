@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
 /**
  * What a user wants to recover.
@@ -22,7 +23,18 @@ public record RecoveryRequest(
     Selection typed,
     Selection oldCredentials,
     Optional<Long> version,
-    Set<Permission> permissions) {
+    Set<Permission> permissions,
+    SecretChoice choice) {
+
+  public RecoveryRequest(
+      DataApi api,
+      Selection selection,
+      Selection typed,
+      Selection oldCredentials,
+      Optional<Long> version,
+      Set<Permission> permissions) {
+    this(api, selection, typed, oldCredentials, version, permissions, SecretChoice.NONE);
+  }
 
   /** An option by which the user allows {@code recover} to do more than it does by default. */
   public enum Permission {
@@ -67,13 +79,49 @@ public record RecoveryRequest(
   }
 
   public RecoveryRequest with(Selection other) {
-    return new RecoveryRequest(api, other, typed, oldCredentials, version, permissions);
+    return new RecoveryRequest(api, other, typed, oldCredentials, version, permissions, choice);
   }
 
   public RecoveryRequest with(Permission added) {
     Set<Permission> all = EnumSet.of(added);
     all.addAll(permissions);
-    return new RecoveryRequest(api, selection, typed, oldCredentials, version, all);
+    return new RecoveryRequest(api, selection, typed, oldCredentials, version, all, choice);
+  }
+
+  /** Returns whether the user typed the full path of one item, to recover it in place. */
+  public boolean isForOneItem() {
+    List<WantedPath> paths = selection.paths();
+    return paths.size() == 1
+        && paths.equals(typed.paths())
+        && !paths.getFirst().isFolder()
+        && !paths.getFirst().isCopy()
+        && selection.excluded().isEmpty()
+        && oldCredentials.paths().isEmpty()
+        && !may(Permission.WHOLE)
+        && !may(Permission.EXACT);
+  }
+
+  /** Returns the request for one item at its current path, which differs if its mount has moved. */
+  public RecoveryRequest at(FullPath path) {
+    Selection item = Selection.of(List.of(WantedPath.of(path.text())));
+    return new RecoveryRequest(api, item, item, oldCredentials, version, permissions, choice);
+  }
+
+  public RecoveryRequest withFields(List<String> fields) {
+    return choosing(version, new SecretChoice(fields, choice.liveVersion()));
+  }
+
+  public RecoveryRequest withLive(KvVersion inCluster) {
+    return choosing(Optional.empty(), choice.withLive(inCluster));
+  }
+
+  public RecoveryRequest withStored(KvVersion inSnapshot) {
+    return choosing(
+        Optional.of(inSnapshot.number()), new SecretChoice(choice.fields(), Optional.empty()));
+  }
+
+  private RecoveryRequest choosing(Optional<Long> stored, SecretChoice other) {
+    return new RecoveryRequest(api, selection, typed, oldCredentials, stored, permissions, other);
   }
 
   /**

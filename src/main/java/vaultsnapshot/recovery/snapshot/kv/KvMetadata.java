@@ -334,6 +334,17 @@ public final class KvMetadata {
         .toList();
   }
 
+  List<KvVersion> history(Instant takenAt) {
+    return versions.stream()
+        .map(version ->
+            new KvVersion(
+                version.number(),
+                version.created(),
+                KvVersion.State.of(version.destroyed(), version.isDeletedBy(takenAt)),
+                version.number() == currentVersion))
+        .toList();
+  }
+
   public List<Long> destroyedVersions() {
     return versions.stream().filter(Version::destroyed).map(Version::number).sorted().toList();
   }

@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
 /**
  * An earlier or soft-deleted version of a KV v2 secret that the running cluster still has, so that
@@ -84,7 +85,15 @@ public final class HeldVersion {
     return secret.versions().writesAfter(number);
   }
 
-  private Note caveat() {
+  public KvVersion version() {
+    return secret.versions().describe(number);
+  }
+
+  public SecretInCluster owner() {
+    return new SecretInCluster(engine, name);
+  }
+
+  public Note caveat() {
     return Notice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
   }
@@ -123,7 +132,7 @@ public final class HeldVersion {
    * Returns whether a value contains a number that Vault may have rounded. KV v2 rounds long
    * numbers in its responses, so writing such a value back could change it.
    */
-  private static boolean mayBeRounded(JsonElement value) {
+  static boolean mayBeRounded(JsonElement value) {
     return switch (value) {
       case JsonObject object ->
           object.asMap().values().stream().anyMatch(HeldVersion::mayBeRounded);
@@ -191,8 +200,6 @@ public final class HeldVersion {
   }
 
   private Optional<JsonObject> read(long version) throws IOException, InterruptedException {
-    return LiveSecret.unlessDataIsLost(
-            () -> engine.api().read(engine.path() + "data/" + name, Long.toString(version)))
-        .flatMap(response -> Json.object(response, "data"));
+    return owner().read(version);
   }
 }

@@ -373,7 +373,7 @@ public final class LiveSecret {
    * Returns the number of the snapshot's version, if the live secret's metadata lists a version
    * with the same number and creation time. That version may be deleted or destroyed.
    */
-  private Optional<Long> versionOf(KvSecret wanted) {
+  Optional<Long> versionOf(KvSecret wanted) {
     return wanted
         .metadata()
         .filter(version ->

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
 /**
  * The versions that a KV v2 secret's metadata lists in the running cluster, including deleted and
@@ -43,6 +45,22 @@ final class SecretVersions {
 
   boolean has(long version) {
     return versions.has(Long.toString(version));
+  }
+
+  List<KvVersion> newestFirst() {
+    return versions.keySet().stream()
+        .map(Long::valueOf)
+        .sorted(Comparator.reverseOrder())
+        .map(this::describe)
+        .toList();
+  }
+
+  KvVersion describe(long number) {
+    return new KvVersion(
+        number,
+        createdTime(number),
+        KvVersion.State.of(isDestroyed(number), isDeleted(number)),
+        number == current);
   }
 
   int count() {

@@ -26,6 +26,8 @@ record SampleValues(List<String> names) {
               "renumbered",
               "from-destroyed-version",
               "key-trimmed",
+              "live-version-deleted",
+              "live-version-missing",
               "trimmed" ->
               "VERSION";
           case "evicts-versions",
@@ -47,6 +49,7 @@ record SampleValues(List<String> names) {
               "similar-paths",
               "only-deleted-secrets",
               "added-since",
+              "has-later-versions",
               "tokens-revoked" ->
               "COUNT";
           case "replaces-credentials",
@@ -54,6 +57,10 @@ record SampleValues(List<String> names) {
               "unsupported-fields",
               "unsupported-restriction",
               "needs-exact",
+              "only-fields",
+              "may-round-numbers",
+              "fields-not-in-snapshot",
+              "fields-not-in-version",
               "account-kept",
               "edited-later",
               "edited-beside",
@@ -85,7 +92,7 @@ record SampleValues(List<String> names) {
               "SNAPSHOT INDEX EARLIER_SNAPSHOT HIGHER_INDEX HISTORY FOLDER/";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
           case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
-          case "version-chosen-by-date" -> "VERSION TIME";
+          case "version-chosen-by-date", "from-live-version" -> "VERSION TIME";
           case "enables-engine" -> "COMMAND";
           case "issued-since" -> "SECRET_ID_COUNT TOKEN_COUNT";
           case "version-still-held" -> "VERSION true true";

@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+import vaultsnapshot.recovery.snapshot.kv.SecretInSnapshot;
+import vaultsnapshot.recovery.write.api.SecretEdit;
+import vaultsnapshot.recovery.write.api.SecretInCluster;
+
+/** The versions of one KV v2 secret, in the running cluster and in a snapshot. */
+public final class SecretHistory {
+
+  /** A version, as the cluster and the snapshot each list it. At least one of them does. */
+  public record Entry(Optional<KvVersion> live, Optional<KvVersion> stored) {
+
+    public KvVersion version() {
+      return live.or(() -> stored).orElseThrow();
+    }
+
+    public boolean isCurrent() {
+      return live.filter(KvVersion::isCurrent).isPresent();
+    }
+
+    public boolean isReadableInCluster() {
+      return live.filter(KvVersion::isReadable).isPresent();
+    }
+
+    public boolean hasDataInSnapshot() {
+      return stored.filter(version -> version.state() != KvVersion.State.DESTROYED).isPresent();
+    }
+
+    /** A version that only the other side lists may belong to an unrelated history. */
+    private boolean follows(Entry other) {
+      return other.version().number() < version().number()
+          && ((live.isPresent() && other.live.isPresent())
+              || (stored.isPresent() && other.stored.isPresent()));
+    }
+  }
+
+  private final Optional<SecretInCluster> cluster;
+  private final Optional<SecretInSnapshot> snapshot;
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<Entry, Optional<JsonObject>> values = new HashMap<>();
+
+  /** Reads the metadata. Values are read on demand, because Vault audits each read. */
+  public SecretHistory(Optional<SecretInCluster> cluster, Optional<SecretInSnapshot> snapshot)
+      throws IOException, InterruptedException {
+    this.cluster = cluster;
+    this.snapshot = snapshot;
+    List<KvVersion> live = cluster.isPresent() ? cluster.get().versions() : List.of();
+    List<KvVersion> stored = snapshot.isPresent() ? snapshot.get().versions() : List.of();
+    for (KvVersion version : live) {
+      entries.add(
+          new Entry(Optional.of(version), stored.stream().filter(version::isSameAs).findFirst()));
+    }
+    stored.stream()
+        .filter(version -> live.stream().noneMatch(version::isSameAs))
+        .forEach(version -> entries.add(new Entry(Optional.empty(), Optional.of(version))));
+    entries.sort(Comparator.comparing((Entry entry) -> entry.version().writtenAt()).reversed());
+  }
+
+  public List<Entry> newestFirst() {
+    return List.copyOf(entries);
+  }
+
+  /** Returns a version's fields, or nothing if neither side has them in readable form. */
+  public Optional<JsonObject> valueOf(Entry entry) throws IOException, InterruptedException {
+    if (!values.containsKey(entry)) {
+      values.put(entry, read(entry));
+    }
+    return Objects.requireNonNull(values.get(entry));
+  }
+
+  private Optional<JsonObject> read(Entry entry) throws IOException, InterruptedException {
+    long number = entry.version().number();
+    Optional<JsonObject> stored =
+        entry.hasDataInSnapshot()
+            ? Task.unlessRefused(() -> snapshot.orElseThrow().read(Optional.of(number)))
+            : Optional.empty();
+    return stored.isEmpty() && entry.isReadableInCluster()
+        ? Task.unlessRefused(() -> cluster.orElseThrow().read(number)).orElse(Optional.empty())
+        : stored;
+  }
+
+  /** Returns the nearest earlier version of the same history whose value can be read. */
+  public Optional<Entry> before(Entry entry) throws IOException, InterruptedException {
+    for (Entry other : entries) {
+      if (entry.follows(other) && valueOf(other).isPresent()) {
+        return Optional.of(other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the request for a readable version. It prefers the cluster's copy, which leaves the
+   * metadata alone, unless only the snapshot has exact numbers.
+   */
+  public RecoveryRequest requestFor(Entry entry, RecoveryRequest request)
+      throws IOException, InterruptedException {
+    boolean isExact =
+        SecretEdit.roundedIn(request.choice().partOf(valueOf(entry).orElseThrow())).isEmpty();
+    return entry.isReadableInCluster() && (isExact || !entry.hasDataInSnapshot())
+        ? request.withLive(entry.version())
+        : request.withStored(entry.version());
+  }
+}

@@ -1,0 +1,61 @@
+package vaultsnapshot.recovery.recover.model;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+
+/**
+ * What the user has chosen to recover of a single KV secret.
+ *
+ * @param fields the top-level fields to recover, or an empty list for the whole value
+ * @param liveVersion the running cluster's version to recover, instead of a snapshot's
+ */
+public record SecretChoice(List<String> fields, Optional<LiveVersion> liveVersion) {
+
+  public static final SecretChoice NONE = new SecretChoice(List.of(), Optional.empty());
+
+  /**
+   * A version in the running cluster.
+   *
+   * @param writtenAt the version's time once the user has seen it, because numbers can be reused
+   */
+  public record LiveVersion(long number, Optional<Instant> writtenAt) {
+
+    public boolean matches(KvVersion version) {
+      return number == version.number() && writtenAt.map(version.writtenAt()::equals).orElse(true);
+    }
+  }
+
+  public SecretChoice {
+    fields = fields.stream().distinct().sorted().toList();
+  }
+
+  public boolean isMade() {
+    return hasFields() || liveVersion.isPresent();
+  }
+
+  public boolean hasFields() {
+    return !fields.isEmpty();
+  }
+
+  public SecretChoice withLive(KvVersion version) {
+    return new SecretChoice(
+        fields, Optional.of(new LiveVersion(version.number(), Optional.of(version.writtenAt()))));
+  }
+
+  /** Returns the chosen fields that a value lacks. */
+  public List<String> missingFrom(JsonObject value) {
+    return fields.stream().filter(field -> !value.has(field)).toList();
+  }
+
+  /** Returns what this choice takes from a value. */
+  public JsonObject partOf(JsonObject value) {
+    JsonObject part = value.deepCopy();
+    if (hasFields()) {
+      part.keySet().retainAll(fields);
+    }
+    return part;
+  }
+}

@@ -1,0 +1,33 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import java.time.Instant;
+
+/**
+ * A version in a KV v2 secret's metadata.
+ *
+ * @param isCurrent whether it is the secret's newest version
+ */
+public record KvVersion(long number, Instant writtenAt, State state, boolean isCurrent) {
+
+  public enum State {
+    READABLE,
+    DELETED,
+    DESTROYED;
+
+    public static State of(boolean isDestroyed, boolean isDeleted) {
+      if (isDestroyed) {
+        return DESTROYED;
+      }
+      return isDeleted ? DELETED : READABLE;
+    }
+  }
+
+  public boolean isReadable() {
+    return state == State.READABLE;
+  }
+
+  /** Numbers repeat after a secret is recreated or a cluster is restored, so times count too. */
+  public boolean isSameAs(KvVersion other) {
+    return number == other.number && writtenAt.equals(other.writtenAt);
+  }
+}
