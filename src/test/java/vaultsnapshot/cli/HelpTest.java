@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 
-final class HelpTest {
+public final class HelpTest {
   private static final int SCREEN_COLUMNS = 80;
 
   private final TestCommandLine cli = new TestCommandLine(Map.of());
 
-  static CommandLine commands(String... typed) {
+  public static CommandLine commands(String... typed) {
     PrintStream none = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
     return new Commands(
             new CommandContext(
