@@ -41,6 +41,13 @@ public final class CommandWords {
     return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
   }
 
+  /**
+   * Adds an option, and attaches its value if the parser would misread that as a word of its own.
+   */
+  public CommandWords option(String name, String value) {
+    return MISREAD_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
+  }
+
   public CommandWords path(FullPath path) {
     String typed = path.typedIn(namespace);
     String word = MISREAD_START.matcher(typed).lookingAt() ? "/" + typed : typed;

@@ -67,6 +67,7 @@ public final class ApprovalPrompt {
   private final OlderOption older;
   private PreparedRun run;
   private PlanReport report;
+  private Optional<OtherPlans> others = Optional.empty();
 
   /** The rows that were printed from the plan's header on, or from its last recap on. */
   private int rowsShown;
@@ -99,6 +100,12 @@ public final class ApprovalPrompt {
         .excluding(excluded)
         .withHints(inputs.hints())
         .with(inputs.backupCheck().forPlan(prepared.plan()));
+  }
+
+  /** Adds choices to the menu, and hints about them to the plan. */
+  public void offer(OtherPlans choices, List<Hint> hints) {
+    others = Optional.of(choices);
+    report = report.withHints(hints);
   }
 
   public PreparedRun run() {
@@ -173,8 +180,8 @@ public final class ApprovalPrompt {
     }
   }
 
-  boolean wantsOlder() {
-    return older.chosen().isPresent();
+  boolean wantsOtherPlan() {
+    return older.chosen().isPresent() || others.filter(OtherPlans::isChosen).isPresent();
   }
 
   /**
@@ -232,6 +239,10 @@ public final class ApprovalPrompt {
         if (older.choose(answer)) {
           return false;
         }
+      } else if (others.isPresent() && others.get().matches(answer)) {
+        if (others.get().choose(answer)) {
+          return false;
+        }
       } else if (handle(answer)) {
         mistakes = 0;
       } else if (++mistakes < ATTEMPTS) {
@@ -270,8 +281,14 @@ public final class ApprovalPrompt {
   }
 
   private String options() {
-    return "Options: [d]etails, %s%s[s]ave, [q]uit"
-        .formatted(exclusionOptions(), older.isOffered() ? "[o]lder (or o 6h), " : "");
+    return "Options: [d]etails, %s%s%s[s]ave, [q]uit"
+        .formatted(
+            exclusionOptions(),
+            others.stream()
+                .flatMap(choices -> choices.labels().stream())
+                .map(label -> label + ", ")
+                .collect(Collectors.joining()),
+            older.isOffered() ? "[o]lder (or o 6h), " : "");
   }
 
   private String exclusionOptions() {

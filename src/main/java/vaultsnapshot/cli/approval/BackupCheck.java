@@ -39,7 +39,7 @@ public final class BackupCheck {
    * Returns whether each request may cost one of the token's uses. The command then skips an
    * optional request, to make up for the lookup.
    */
-  boolean mayRunOutOfUses() throws IOException, InterruptedException {
+  public boolean mayRunOutOfUses() throws IOException, InterruptedException {
     return token().isLimited() || token().equals(TokenStatus.UNKNOWN);
   }
 

@@ -32,6 +32,8 @@ public record Interaction(
      * unseal keys.
      */
     HELD_VERSION,
+    /** Which fields or version of a KV secret to recover, if the user asks to choose. */
+    FIELDS_OR_VERSION,
     /**
      * Whether to overwrite an item whose exact path the user typed, although {@code --overwrite}
      * wasn't given.
@@ -61,7 +63,7 @@ public record Interaction(
       // Don't let the user alter a saved plan. With fewer paths, it could write something that
       // wasn't reviewed, such as an entity with a new ID.
       case EXCLUDE, FIX_PATH -> terminal && !saved;
-      case ASSUME_OVERWRITE -> isReviewedByPerson();
+      case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
       case HELD_VERSION, SEARCH_OTHER -> isReviewedByPerson() && !needsSinglePlan();
       case KEEP_IDS -> terminal && !dryRun && !saved;
       case OTHER_SEAL_KEY -> !dryRun;

@@ -191,7 +191,7 @@ public final class PathList {
   }
 
   /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
-  static List<String> words(String answer) {
+  public static List<String> words(String answer) {
     List<String> words = new ArrayList<>();
     String rest = answer.strip();
     while (!rest.isEmpty()) {

@@ -15,6 +15,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
 import vaultsnapshot.cli.revert.RunBackup;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
@@ -35,6 +36,7 @@ import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.LimitedRun;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
@@ -185,14 +187,16 @@ public record PlanExecution(
     boolean isOnTerminal = prompt.prompts();
     if (!prompt.approve()) {
       RunResult cancelled = RunResult.of(Status.CANCELLED);
-      return prompt.wantsOlder() ? cancelled : finish(prompt.report(), cancelled);
+      return prompt.wantsOtherPlan() ? cancelled : finish(prompt.report(), cancelled);
     }
     if (!prompt.run().plan().canApply()) {
       return finish(prompt.report(), unwritten(prompt, unresolved));
     }
+    Optional<OpenSnapshot> source = prompt.run().planned().sourceIfAny();
     RunBackup backup =
         backupFor(
-            prompt.report(), Optional.of(new SnapshotMounts(prompt.run().planned().source())));
+            prompt.report(),
+            source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty());
     if (!backup.begin(isOnTerminal)) {
       return finish(prompt.report(), RunResult.of(Status.CANCELLED));
     }
@@ -243,7 +247,9 @@ public record PlanExecution(
         new PlanRunner(
             run.planned().writes(),
             Polling.REAL_TIME,
-            run.file().count("Writing", Optional.of(run.plan().changes().size())));
+            run.file()
+                .map(file -> file.count("Writing", Optional.of(run.plan().changes().size())))
+                .orElse(_ -> {}));
     runRecord.watch(runner);
     try {
       RunResult result =
@@ -254,7 +260,7 @@ public record PlanExecution(
                     try {
                       return runner.run(pause);
                     } finally {
-                      run.file().endCount();
+                      run.file().ifPresent(TemporarySnapshot::endCount);
                     }
                   }));
       if (runner.result().status() != Status.COMPLETE) {

@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.Replannable;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
  * A {@link PlannedRun}, with what the CLI needs to show its plan, exclude paths from it, save it
@@ -66,15 +67,19 @@ public interface PreparedRun extends Replannable<PreparedRun> {
    * Returns the temporary file of the snapshot to recover from. Its progress line is also used to
    * count the writes.
    */
-  TemporarySnapshot file();
+  Optional<TemporarySnapshot> file();
 
   default RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
     return planned().conclude(ofWrites);
   }
 
   default PlanMacs macs(PlanReport report, boolean isLegacy) {
+    Optional<OpenSnapshot> source = planned().sourceIfAny();
+    if (source.isEmpty()) {
+      return PlanMacs.withoutKeys(request());
+    }
     return PlanMacs.of(
-        planned().source().keyring(),
+        source.get().keyring(),
         report.snapshots().stream().map(PlanReport.Snapshot::sha256).toList(),
         request(),
         isLegacy);

@@ -46,6 +46,10 @@ final class RequestTexts {
   private void addRecover(RecoverArguments request) {
     List<String> words = new ArrayList<>(List.of("recover"));
     request.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
+    request
+        .choice()
+        .liveVersion()
+        .ifPresent(version -> words.add("--live-version " + version.number()));
     request.permissions().forEach(permission -> words.add(option(permission)));
     add("Command:", Stream.of(String.join(" ", words)));
     Set<WantedPath> typed = Set.copyOf(request.typed());
@@ -57,6 +61,7 @@ final class RequestTexts {
             .filter(path -> !path.isCopy() && !typed.contains(path))
             .map(this::describe));
     add("Excludes:", request.exclude().stream().map(this::word));
+    add("Field:", request.choice().fields().stream().map(SafeText::word));
     add("Old credentials:", request.oldCredentials().stream().map(this::describe));
   }
 

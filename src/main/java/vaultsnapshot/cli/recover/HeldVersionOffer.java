@@ -2,11 +2,13 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
@@ -22,8 +24,10 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.api.KvAdvice;
+import vaultsnapshot.recovery.recover.api.LiveVersionRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
@@ -32,9 +36,26 @@ import vaultsnapshot.recovery.write.api.HeldVersion;
  * Offers to roll one KV v2 secret back to a version that the running cluster still has. This needs
  * no unseal keys, because the snapshot isn't decrypted.
  */
-record HeldVersionOffer(
-    SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+final class HeldVersionOffer {
   private static final String QUESTION = "Apply? [y/N] ";
+
+  private final SnapshotRecovery recovery;
+  private final TemporarySnapshot file;
+  private final Instant takenAt;
+  private RecoveryRequest request;
+
+  HeldVersionOffer(
+      SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+    this.recovery = recovery;
+    this.request = request;
+    this.file = file;
+    this.takenAt = takenAt;
+  }
+
+  /** Returns the request, with any fields that the user chose before declining the offer. */
+  RecoveryRequest request() {
+    return request;
+  }
 
   /**
    * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
@@ -48,37 +69,88 @@ record HeldVersionOffer(
     Optional<WritePlan> write =
         held.isEmpty()
             ? Optional.empty()
-            : Task.unlessRefused(held.get()::plan).orElse(Optional.empty());
+            : Task.unlessRefused(() -> plan(held.get())).orElse(Optional.empty());
     if (write.isEmpty()) {
       return Optional.empty();
     }
-    PlanReport report = recovery.execution().withBackup(report(write.get().plan()));
+    PlanExecution execution = recovery.execution();
+    SingleSecret secret = SingleSecret.of(held.orElseThrow().owner());
+    SecretMenu menu =
+        new SecretMenu(
+            execution,
+            Optional.of(secret).filter(_ -> request.isForOneItem()),
+            request.withLive(held.orElseThrow().version()));
+    Plan plan =
+        write
+            .get()
+            .plan()
+            .withNotices(
+                request.choice().hasFields() ? List.of(held.orElseThrow().caveat()) : List.of());
+    PlanReport report = execution.withBackup(report(plan)).withHints(menu.offerFor(plan));
+    show(report, choices(older, menu));
+    String answer = ask(older, menu);
+    if (menu.withFields().isPresent()) {
+      request = request.withFields(menu.withFields().get().choice().fields());
+      return offer(older);
+    }
+    if (menu.withVersion().isPresent()) {
+      return Optional.of(
+          new VersionRecovery(recovery, secret, Optional.empty())
+              .recover(menu.withVersion().get()));
+    }
+    if (answer.matches("(?i)q|quit")) {
+      return Optional.of(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
+    }
+    return answer.matches("(?i)y|yes")
+        ? Optional.of(execution.apply(write.get(), report))
+        : Optional.empty();
+  }
+
+  /** Returns nothing if only the snapshot can provide the exact value. */
+  private Optional<WritePlan> plan(HeldVersion held) throws IOException, InterruptedException {
+    if (!request.choice().hasFields()) {
+      return held.plan();
+    }
+    LiveVersionRun run = LiveVersionRun.planFor(request.withLive(held.version()), held.owner());
+    boolean isExact =
+        run.plan().changes().stream()
+            .flatMap(change -> change.notes().stream())
+            .filter(note -> note.is(SideEffect.MAY_ROUND_NUMBERS))
+            .allMatch(note -> Collections.disjoint(note.values(), request.choice().fields()));
+    return Optional.of(run.writes()).filter(_ -> isExact && run.plan().canApply());
+  }
+
+  private String choices(OlderOption older, SecretMenu menu) {
+    return "Answer y to %s this version, or n to decrypt the snapshot and recover from that instead."
+            .formatted(request.choice().hasFields() ? "take these fields from" : "roll back to")
+        + (older.isOffered()
+            ? " If the damage is older, type o for [o]lder snapshots, or o 6h to start six hours ago."
+            : "")
+        + "\nOptions: "
+        + (menu.offersFields() ? "[f]ields to recover only some, " : "")
+        + (menu.labels().isEmpty() ? "" : "[v]ersions to choose another, ")
+        + "[q]uit";
+  }
+
+  private void show(PlanReport report, String choices) {
     CommandContext context = recovery.context();
     List<Line> plan =
         PlanRenderer.of(report, context, context.placement().withoutDetails()).complete();
-    String choices =
-        "Answer y to roll back to this version, or n to decrypt the snapshot and recover from that instead."
-            + (older.isOffered()
-                ? " If the damage is older, type o for [o]lder snapshots, or o 6h to start six hours ago."
-                : "");
     context.printPlan(plan);
     PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
     if (recap.isNeededAfter(Line.height(plan, recap.layout()), choices + "\n" + QUESTION)) {
       context.printLines(recap.lines());
     }
     context.print(choices);
-    if (!isAccepted(older)) {
-      return Optional.empty();
-    }
-    return Optional.of(recovery.execution().apply(write.get(), report));
   }
 
-  private boolean isAccepted(OlderOption older) throws IOException, InterruptedException {
+  private String ask(OlderOption older, SecretMenu menu) throws IOException, InterruptedException {
     String answer;
     do {
       answer = recovery.context().askForLine(QUESTION, "yes or no");
-    } while (older.matches(answer) && !older.choose(answer));
-    return answer.matches("(?i)y|yes");
+    } while ((older.matches(answer) && !older.choose(answer))
+        || (menu.matches(answer) && !menu.choose(answer)));
+    return answer;
   }
 
   /**
@@ -87,7 +159,9 @@ record HeldVersionOffer(
    */
   void advise() throws IOException, InterruptedException {
     Optional<HeldVersion> held = find();
-    if (held.isPresent()) {
+    if (held.isPresent() && request.choice().hasFields()) {
+      adviseFields(held.get());
+    } else if (held.isPresent()) {
       String name = request.show(path().text());
       held.get()
           .laterWrites()
@@ -96,6 +170,20 @@ record HeldVersionOffer(
                   .context()
                   .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(writes))));
       recovery.context().print(name + ": Nothing was changed. " + textOf(held.get().advice()));
+    }
+  }
+
+  /** {@code vault kv rollback} would replace the other fields too. */
+  private void adviseFields(HeldVersion held) throws IOException, InterruptedException {
+    if (Task.unlessRefused(() -> plan(held).isPresent()).orElse(false)) {
+      recovery
+          .access()
+          .commands()
+          .render(SuggestedRecover.ofLiveVersion(request.withLive(held.version())))
+          .map(
+              "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:"
+                  ::concat)
+          .ifPresent(recovery.context()::print);
     }
   }
 

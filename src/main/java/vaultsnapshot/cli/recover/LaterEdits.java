@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -57,9 +58,14 @@ record LaterEdits(String from, String to, Set<FullPath> items, Set<FullPath> pol
             .map(item -> new FullPath(item.change().path()))
             .filter(items::contains)
             .collect(Collectors.toSet());
+    Set<String> relabelled =
+        next.run().plan().changes().stream()
+            .filter(LaterEdits::onlyRelabels)
+            .map(change -> change.path().text())
+            .collect(Collectors.toSet());
     items.retainAll(
         diff.items().stream()
-            .filter(item -> !diff.otherCluster() && isMergedByField(item, secretFields))
+            .filter(item -> !diff.otherCluster() && isMergedByField(item, secretFields, relabelled))
             .map(item -> new FullPath(item.change().path()))
             .collect(Collectors.toSet()));
     removeParents(items, source);
@@ -68,15 +74,28 @@ record LaterEdits(String from, String to, Set<FullPath> items, Set<FullPath> pol
 
   /** KV data and a policy's text are each one field, so a later edit would only be a conflict. */
   private static boolean isMergedByField(
-      ChangedItem item, Map<String, List<FieldDiff>> secretFields) {
+      ChangedItem item, Map<String, List<FieldDiff>> secretFields, Set<String> relabelled) {
     Change change = item.change();
     return change.kind() == Change.Kind.CHANGED
         && change.subject() == Change.Subject.ITEM
         && !change.createdAgain()
         && !change.isOnlyOfCredentials()
         && !SnapshotPlan.isRewrite(change, secretFields)
-        && secretFields.getOrDefault(change.path(), List.of()).isEmpty()
+        && (secretFields.getOrDefault(change.path(), List.of()).isEmpty()
+            || relabelled.contains(change.path()))
         && !hasOtherPolicyText(item);
+  }
+
+  /** Returns whether a change reverts a KV secret's labels, and leaves its value alone. */
+  private static boolean onlyRelabels(PlannedChange change) {
+    return changesLabels(change)
+        && change.action() == PlannedChange.Action.UPDATE
+        && !change.has(SideEffect.KEEPS_VERSION)
+        && !change.has(SideEffect.LOSES_VALUE);
+  }
+
+  static boolean changesLabels(PlannedChange change) {
+    return change.fields().stream().anyMatch(field -> field.name().startsWith("custom_metadata"));
   }
 
   private static boolean hasOtherPolicyText(ChangedItem item) {

@@ -97,8 +97,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
   }
 
   @Override
-  public TemporarySnapshot file() {
-    return inputs.file();
+  public Optional<TemporarySnapshot> file() {
+    return Optional.of(inputs.file());
   }
 
   @Override

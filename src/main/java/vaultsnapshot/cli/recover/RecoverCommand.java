@@ -39,6 +39,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -53,6 +54,7 @@ import vaultsnapshot.recovery.trust.Use;
     header = "Recover specific secrets, roles or mounts from a snapshot.",
     footer = {
       "  vault-snapshot recover secret/app/db",
+      "  vault-snapshot recover secret/app/db --field username",
       "  vault-snapshot recover secret/app/ --snapshot 2026-11-22 --dry-run",
       "  vault-snapshot recover auth/approle/role/web --overwrite"
     },
@@ -119,6 +121,7 @@ public final class RecoverCommand implements Callable<Integer> {
           "Write entities, groups, CAs and roles directly to storage, which keeps their original IDs. Causes brief downtime.")
   private boolean exact;
 
+  @Mixin private final SecretOptions secret = new SecretOptions();
   @Mixin private final PlanOptions planOptions = new PlanOptions();
   @Mixin private final YesOption yes = new YesOption();
 
@@ -172,6 +175,14 @@ public final class RecoverCommand implements Callable<Integer> {
     PlanReport.Cluster cluster = execution.checkCluster();
     RecoveryRequest request = arguments.toRequest(access.api());
     new TokenCheck(access).forRecovery(request);
+    if (request.choice().liveVersion().isPresent()) {
+      try (CurrentClusterReader reader = new CurrentClusterReader(access)) {
+        return VersionRecovery.ofLiveVersion(
+                    new SnapshotRecovery(execution, cluster, reader), request)
+                .status()
+            == RunResult.Status.COMPLETE;
+      }
+    }
     String source =
         execution
             .saved()
@@ -206,7 +217,9 @@ public final class RecoverCommand implements Callable<Integer> {
         complete(typed),
         oldCredentials ? complete(typed) : List.of(),
         version,
-        List.copyOf(permissions()));
+        List.copyOf(permissions()),
+        secret.read(
+            all, Objects.requireNonNull(spec).commandLine().getParseResult()::hasMatchedOption));
   }
 
   /** Prepends the user's namespace ({@code VAULT_NAMESPACE}) to each path. */

@@ -89,6 +89,14 @@ final class SearchPolicy {
   /** The event that a search found no suitable snapshot. */
   record Exhausted() implements Event {}
 
+  /** The event that a search skipped all of its snapshots, so that it proves nothing. */
+  record Unsearched() implements Event {}
+
+  /**
+   * The event that the user chose a version of the only requested secret, and its plan has ended.
+   */
+  record VersionReviewed(boolean isComplete) implements Event {}
+
   /** The outcome of a plan. Requested paths that the snapshot lacks don't count against it. */
   enum Result {
     /** The user declined the plan, or a problem must be fixed before anything can be written. */
@@ -156,6 +164,8 @@ final class SearchPolicy {
           case Reviewed reviewed -> policy.after(reviewed);
           case Answered answered -> policy.after(answered);
           case Exhausted _ -> policy.afterExhaustedSearch();
+          case Unsearched _ -> policy.afterFailedSearch();
+          case VersionReviewed version -> policy.after(version);
         };
     return new Transition(
         new State(
@@ -228,6 +238,20 @@ final class SearchPolicy {
     }
     searchesAbsent |= queue.element().reason() == Reason.ABSENT;
     return Step.SEARCH;
+  }
+
+  private Step after(VersionReviewed version) {
+    isComplete &= version.isComplete();
+    return Step.FINISH;
+  }
+
+  private Step afterFailedSearch() {
+    isComplete = false;
+    Search search = queue.pop();
+    if (search.reason() == Reason.ABSENT) {
+      remark(Hint.EXPLAIN_ABSENT, search.paths());
+    }
+    return nextSearch();
   }
 
   private Step afterExhaustedSearch() {

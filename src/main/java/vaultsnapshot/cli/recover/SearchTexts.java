@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.recover.SearchPolicy.Reason;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
@@ -97,6 +98,12 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
 
   private void notInAnySnapshot(WantedPath absent) {
     String path = request.show(absent.path());
+    if (request.choice().hasFields()) {
+      context.note(
+          "None of the searched snapshots has %s with %s"
+              .formatted(Printable.shellWord(path), SafeText.words(request.choice().fields())));
+      return;
+    }
     String hint = path.matches("[^/]+/?") ? ". For an auth method, start the path with auth/." : "";
     context.note("None of the searched snapshots has " + Printable.shellWord(path) + hint);
   }

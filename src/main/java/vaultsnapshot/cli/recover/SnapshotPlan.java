@@ -1,14 +1,17 @@
 package vaultsnapshot.cli.recover;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
@@ -20,6 +23,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -65,6 +69,7 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
   boolean couldBeUndone() {
     Plan plan = run.plan();
     return run.details().selected().stream().noneMatch(WantedPath::isCopy)
+        && !run.request().choice().hasFields()
         && plan.notices().stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
         && (run.details().needsOverwrite()
             || plan.changes().stream()
@@ -86,10 +91,18 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
       return !damaged.isEmpty();
     }
     try {
-      return hasOtherValues(newer.run, damaged);
+      return run.request().choice().hasFields()
+          ? !Json.isIdentical(chosenFields(), newer.chosenFields())
+          : hasOtherValues(newer.run, damaged);
     } catch (DamagedArchiveException unknown) {
       return true;
     }
+  }
+
+  private JsonObject chosenFields() throws IOException, InterruptedException {
+    RecoveryRequest request = run.request();
+    Optional<SingleSecret> secret = SingleSecret.of(run);
+    return secret.isPresent() ? request.choice().partOf(secret.get().valueFor(request)) : Json.of();
   }
 
   private boolean hasOtherValues(RecoverRun newer, Set<FullPath> damaged)

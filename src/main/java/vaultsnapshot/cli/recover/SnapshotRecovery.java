@@ -120,6 +120,7 @@ record SnapshotRecovery(
   Outcome recover(
       SnapshotPlan planned,
       OlderOption older,
+      SecretMenu menu,
       DeclinedPlans declined,
       LaterEdits laterEdits,
       List<Hint> hints)
@@ -133,6 +134,7 @@ record SnapshotRecovery(
       result = execution.run(prepared);
     } else {
       ApprovalPrompt prompt = execution.promptFor(prepared, older);
+      prompt.offer(menu, menu.offerFor(prepared.plan()));
       result = execution.run(prompt);
       prepared = (PreparedRecover) prompt.run();
     }

@@ -24,8 +24,13 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.recovery.trust.Check;
+import vaultsnapshot.recovery.trust.Result;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
 /**
  * Reads older snapshots, newest first, until it finds one that has a missing path, has something to
@@ -37,6 +42,7 @@ final class SnapshotSearch {
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
+  private Optional<String> newestForeign = Optional.empty();
   private Optional<Entry> lastRejected = Optional.empty();
   private final Map<Note, String> kvUpgrades = new LinkedHashMap<>();
 
@@ -116,6 +122,15 @@ final class SnapshotSearch {
         .toList();
   }
 
+  boolean hasSkippedAll() throws IOException, InterruptedException {
+    return compared == 0 && !older.newestFirst().isEmpty();
+  }
+
+  /** Returns the location of the newest snapshot that was skipped for its keys or cluster ID. */
+  Optional<String> newestForeign() {
+    return newestForeign;
+  }
+
   private SnapshotPlan plan(Query query, SnapshotWithFile opened)
       throws IOException, InterruptedException {
     return recovery.plan(
@@ -169,11 +184,27 @@ final class SnapshotSearch {
     return found;
   }
 
+  private OpenSnapshot unseal(UntrustedSnapshot file, Entry entry)
+      throws IOException, InterruptedException {
+    try {
+      return opener.unseal(file);
+    } catch (ExplainedException skipped) {
+      boolean isForeign =
+          file.checks().resultOf(Check.SEARCH).status() == Result.Status.FAILED
+              || skipped instanceof OtherClusterException
+              || skipped instanceof WrongKeyException;
+      if (isForeign && newestForeign.isEmpty()) {
+        newestForeign = Optional.of(entry.location());
+      }
+      throw skipped;
+    }
+  }
+
   /** Downloads and decrypts a snapshot. If that fails, prints a note and returns nothing. */
   private Optional<SnapshotWithFile> open(SnapshotDownloads downloads, Entry entry)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(SnapshotWithFile.of(downloads.fetch(entry), opener));
+      return Optional.of(SnapshotWithFile.of(downloads.fetch(entry), file -> unseal(file, entry)));
     } catch (ExplainedException failure) {
       recovery
           .context()

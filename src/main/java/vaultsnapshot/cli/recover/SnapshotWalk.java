@@ -26,6 +26,8 @@ import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
+import vaultsnapshot.cli.recover.SearchPolicy.Unsearched;
+import vaultsnapshot.cli.recover.SearchPolicy.VersionReviewed;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OtherSnapshots;
@@ -76,6 +78,7 @@ final class SnapshotWalk implements AutoCloseable {
   private Optional<SnapshotPlan> plan = Optional.empty();
   private Optional<Outcome> outcome = Optional.empty();
   private Optional<AbsentPaths> absentPaths = Optional.empty();
+  private Optional<SingleSecret> secret = Optional.empty();
   private OlderOption option;
   private LaterEdits laterEdits = LaterEdits.NONE;
 
@@ -136,6 +139,7 @@ final class SnapshotWalk implements AutoCloseable {
       if (shortcut.isPresent()) {
         return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
+      request = held.request();
       try (OpenSnapshot snapshot = unsealOrAdvise(file, held)) {
         namespaces = snapshot.namespaces();
         if (context.history().address().isPresent() && maySearch()) {
@@ -194,6 +198,7 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private Event planned() throws IOException, InterruptedException {
+    secret = request.isForOneItem() ? SingleSecret.of(plan().run()) : Optional.empty();
     RecoveryPlan details = plan().run().details();
     strayExclusions.retainAll(plan().run().request().selection().excluded());
     // If this snapshot lacks the paths, the move may be older, and a search may still explain them.
@@ -213,14 +218,21 @@ final class SnapshotWalk implements AutoCloseable {
 
   private Event review() throws IOException, InterruptedException {
     option = optionAt(plan().opened().file());
-    Outcome result = recovery.recover(plan(), option, declined, laterEdits, timeOfChange);
+    SecretMenu menu = new SecretMenu(recovery.execution(), secret, request);
+    Outcome result = recovery.recover(plan(), option, menu, declined, laterEdits, timeOfChange);
+    if (menu.isChosen()) {
+      return follow(menu);
+    }
     outcome = Optional.of(result);
     plan = Optional.of(plan().with(result.run()));
     request = request.with(result.run().request().selection().with(request.selection().paths()));
     if (option.chosen().isPresent()) {
       return declined();
     }
-    plan().close();
+    // The search question can list the versions that this snapshot has of a single secret.
+    if (secret.isEmpty()) {
+      plan().close();
+    }
     declined.clear();
     if (absentPaths.isEmpty()) {
       absentPaths =
@@ -237,6 +249,18 @@ final class SnapshotWalk implements AutoCloseable {
         isSaid ? List.of() : details.matching(),
         isSaid ? List.of() : details.onlyOverwritten(),
         nextOlder(mode.allows(Question.SEARCH_OTHER) || !result.absent().isEmpty()));
+  }
+
+  private Event follow(SecretMenu menu) throws IOException, InterruptedException {
+    if (menu.withVersion().isPresent()) {
+      RunResult result =
+          new VersionRecovery(recovery, secret.orElseThrow(), plan)
+              .recover(menu.withVersion().get());
+      return new VersionReviewed(result.status() == RunResult.Status.COMPLETE);
+    }
+    request = menu.withFields().orElseThrow();
+    laterEdits = LaterEdits.NONE;
+    return repeat();
   }
 
   private Result judge(Outcome result) {
@@ -264,15 +288,19 @@ final class SnapshotWalk implements AutoCloseable {
     if (fitsInQuestion(search)) {
       // The question names the snapshot.
       context.dialog().takeSources();
-      return new Answered(
-          context.confirms(texts.findingAndQuestion(search, candidates, describeSnapshot())));
+      return answerTo(texts.findingAndQuestion(search, candidates, describeSnapshot()));
     }
     showPostponed();
     if (search.reason() == Reason.ABSENT) {
       absentPaths.orElseThrow().introduce(search.paths());
     }
-    return new Answered(
-        context.confirms(texts.question(search, candidates, !plan().run().damaged().isEmpty())));
+    return answerTo(texts.question(search, candidates, !plan().run().damaged().isEmpty()));
+  }
+
+  private Event answerTo(String question) throws IOException, InterruptedException {
+    SecretMenu menu = new SecretMenu(recovery.execution(), secret, request);
+    boolean isYes = menu.confirmsSearch(question);
+    return menu.isChosen() ? follow(menu) : new Answered(isYes);
   }
 
   /** Returns whether one sentence says all that the first snapshot's plan has found. */
@@ -326,7 +354,12 @@ final class SnapshotWalk implements AutoCloseable {
         };
     if (found.isEmpty()) {
       showPostponed();
-      texts.notFound(search, pass.extent());
+      boolean hasFailed = pass.hasSkippedAll() && search.reason() != Reason.DECLINED;
+      if (hasFailed) {
+        DeadEnds.reportUnsearched(recovery, narrowed, pass.newestForeign());
+      } else {
+        texts.notFound(search, pass.extent());
+      }
       foundNothing = true;
       Optional<Entry> omitted = candidates.firstOmitted();
       omitted.ifPresent(
@@ -339,7 +372,7 @@ final class SnapshotWalk implements AutoCloseable {
           search.reason() == Reason.DECLINED
               && omitted.isEmpty()
               && (next == 0 || search.start() <= next);
-      return new Exhausted();
+      return hasFailed ? new Unsearched() : new Exhausted();
     }
     try (seen) {
       plan = found;
@@ -432,15 +465,22 @@ final class SnapshotWalk implements AutoCloseable {
           default -> false;
         };
     switch (remark.hint()) {
-      case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
+      case EXPLAIN_ABSENT -> {
+        absentPaths.orElseThrow().explain(remark.paths());
+        if (!remark.paths().isEmpty()) {
+          suggestPreviousVersion();
+        }
+      }
       case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(from(nextOlder(true)));
       case RESULT_OF_EMPTY_PLAN -> {
         showPostponed();
+        suggestPreviousVersion();
         hintAtAccess();
         recovery.execution().finish(outcome.orElseThrow().report(), outcome.orElseThrow().result());
       }
       case NOTHING_AT_PATHS -> texts.nothingAtPaths(remark.paths());
       case DAMAGE_MAY_BE_OLDER -> {
+        suggestPreviousVersion();
         texts.damageMayBeOlder(
             plan().opened().file().isInHistory()
                 ? Optional.of(historyCommand())
@@ -449,6 +489,12 @@ final class SnapshotWalk implements AutoCloseable {
       }
       case RUN_AGAIN_FOR_DELETIONS -> texts.runAgainForDeletions();
       case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.chooseSnapshotForDeletions();
+    }
+  }
+
+  private void suggestPreviousVersion() throws IOException, InterruptedException {
+    if (secret.isPresent() && plan().run().request().isForOneItem()) {
+      DeadEnds.suggestPreviousVersion(recovery, secret.get(), request);
     }
   }
 

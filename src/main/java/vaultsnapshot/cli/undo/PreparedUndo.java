@@ -112,8 +112,8 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
   }
 
   @Override
-  public TemporarySnapshot file() {
-    return inputs.file();
+  public Optional<TemporarySnapshot> file() {
+    return Optional.of(inputs.file());
   }
 
   @Override

@@ -20,8 +20,11 @@ public interface PlannedRun<R> extends Replannable<R> {
    */
   Optional<PausePlan> pause() throws IOException, InterruptedException;
 
-  /** Returns the older snapshot, from which the data is recovered. */
-  OpenSnapshot source();
+  /**
+   * Returns the older snapshot, from which the data is recovered, unless it comes from the cluster
+   * itself.
+   */
+  Optional<OpenSnapshot> sourceIfAny();
 
   /**
    * Deletes the local copy of the running cluster's snapshot, to free disk space for the snapshots

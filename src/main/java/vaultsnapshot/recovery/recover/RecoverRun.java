@@ -215,6 +215,10 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   }
 
   @Override
+  public Optional<OpenSnapshot> sourceIfAny() {
+    return Optional.of(source());
+  }
+
   public OpenSnapshot source() {
     return source;
   }

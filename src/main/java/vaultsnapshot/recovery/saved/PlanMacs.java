@@ -40,6 +40,14 @@ public final class PlanMacs {
                     String.join(", ", snapshots), request, isLegacy ? "" : " with exclusions")));
   }
 
+  /**
+   * Returns checksums for a plan that is made without keys. Anyone can compute them, so the states
+   * of its changes must not depend on secret values.
+   */
+  public static PlanMacs withoutKeys(JsonObject request) {
+    return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
+  }
+
   public String ofChange(PlannedChange change) {
     return change
         .movedContents()

@@ -221,6 +221,10 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   @Override
+  public Optional<OpenSnapshot> sourceIfAny() {
+    return Optional.of(source());
+  }
+
   public OpenSnapshot source() {
     return inputs.incident().older().snapshot();
   }

@@ -130,6 +130,11 @@ public final class BaoApi {
     return checked("PUT", path, Optional.of(body));
   }
 
+  /** Sends a JSON merge patch. */
+  public BaoAnswer patch(String path, JsonObject body) {
+    return checked("PATCH", path, Optional.of(body));
+  }
+
   /** Sends a DELETE request. */
   public BaoAnswer delete(String path) {
     return checked("DELETE", path, Optional.empty());
@@ -234,6 +239,9 @@ public final class BaoApi {
             .timeout(timeout)
             .method(method, body);
     token.ifPresent(value -> request.header("X-Vault-Token", value));
+    if (method.equals("PATCH")) {
+      request.header("Content-Type", "application/merge-patch+json");
+    }
     wrapTtl.ifPresent(value -> request.header("X-Vault-Wrap-TTL", value));
     try {
       return client.send(request.build(), handler);

@@ -60,7 +60,12 @@ public record PlanFile(
       PlanReport.Cluster cluster,
       List<PlanReport.Snapshot> snapshots,
       List<String> excluded,
-      Optional<PlanReport.Downtime> downtime) {}
+      Optional<PlanReport.Downtime> downtime) {
+
+    String source() {
+      return snapshots.isEmpty() ? "" : snapshots.getFirst().location();
+    }
+  }
 
   /**
    * Reads and validates a file.
@@ -71,7 +76,7 @@ public record PlanFile(
   public static PlanFile read(Path file, String subject) throws InvalidInputException {
     JsonObject json = parse(file, subject);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
-    if (version.isPresent() && version.get() > PlanJson.FORMAT_VERSION) {
+    if (version.isPresent() && version.get() > PlanJson.FORMAT_WITH_CHOICE) {
       throw invalid(
           subject,
           "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
@@ -87,8 +92,8 @@ public record PlanFile(
 
   private static PlanFile of(JsonObject json) {
     Header header = RecordJson.read(json, Header.class);
-    if (header.snapshots().isEmpty()) {
-      throw new JsonParseException("the snapshots are missing");
+    if (header.snapshots().isEmpty() != isOfLiveVersion(header, json)) {
+      throw new JsonParseException("the snapshots don't fit the request");
     }
 
     Plan plan = PlanReader.plan(json);
@@ -110,7 +115,7 @@ public record PlanFile(
             header.excluded().stream().map(FullPath::new).toList(),
             new Suggestions(
                 CommandRenderer.plain(header.cluster().namespace()),
-                header.snapshots().getFirst().location(),
+                header.source(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.paths().sorted().toList(),
                 /* canPick= */ false,
@@ -130,6 +135,14 @@ public record PlanFile(
     return file;
   }
 
+  /** Only such a plan has no snapshot. The record of a run has no request that says so. */
+  private static boolean isOfLiveVersion(Header header, JsonObject json) {
+    return header.command() == PlanReport.Operation.RECOVER
+        && Json.object(json, "request")
+            .map(request -> Json.object(request, "liveVersion").isPresent())
+            .orElse(header.snapshots().isEmpty());
+  }
+
   private static SuggestedCommand commandOf(Header header, JsonObject request) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
@@ -141,7 +154,7 @@ public record PlanFile(
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              RecordJson.read(request, RecoverArguments.class), snapshots.getFirst(), withheld);
+              RecordJson.read(request, RecoverArguments.class), header.source(), withheld);
       case UNDO ->
           SuggestedUndo.of(
               RecordJson.read(request, UndoArguments.class),

@@ -23,7 +23,13 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Renders a plan and its result as JSON. Scripts depend on the field names, which codes.md lists.
  */
 public record PlanJson(PlanReport report) {
-  static final int FORMAT_VERSION = 1;
+  private static final int FORMAT_VERSION = 1;
+
+  /**
+   * The format of plans with chosen fields or a live version. Versions before 0.12 must refuse
+   * them, because they would ignore the choice and write the whole secret.
+   */
+  static final int FORMAT_WITH_CHOICE = 2;
 
   /** Returns the JSON document for a command that ends before it has a plan. */
   public static JsonObject empty(PlanReport.Operation operation) {
@@ -32,6 +38,9 @@ public record PlanJson(PlanReport report) {
 
   public JsonObject plan() {
     JsonObject json = empty(report.operation());
+    if (report.suggestions().hasSecretChoice()) {
+      json.addProperty("formatVersion", FORMAT_WITH_CHOICE);
+    }
     json.add("cluster", RecordJson.tree(report.cluster()));
     put(json, "snapshots", report.snapshots(), RecordJson::tree);
     put(json, "changes", report.plan().changes(), this::change);

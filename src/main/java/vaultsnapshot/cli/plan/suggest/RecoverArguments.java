@@ -7,12 +7,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /**
  * A {@link RecoveryRequest} as a saved plan stores it. Its lists have a fixed order, because the
  * request is an input to the MACs that detect an outdated saved plan.
+ *
+ * @param fields the chosen fields. Without any, the JSON must lack the key, as in older files
  */
 public record RecoverArguments(
     List<WantedPath> paths,
@@ -20,9 +23,31 @@ public record RecoverArguments(
     List<WantedPath> typed,
     List<WantedPath> oldCredentials,
     Optional<Long> secretVersion,
-    List<Permission> permissions) {
+    List<Permission> permissions,
+    Optional<List<String>> fields,
+    Optional<SecretChoice.LiveVersion> liveVersion) {
+
+  public RecoverArguments(
+      List<WantedPath> paths,
+      List<String> exclude,
+      List<WantedPath> typed,
+      List<WantedPath> oldCredentials,
+      Optional<Long> secretVersion,
+      List<Permission> permissions,
+      SecretChoice choice) {
+    this(
+        paths,
+        exclude,
+        typed,
+        oldCredentials,
+        secretVersion,
+        permissions,
+        Optional.of(choice.fields()).filter(_ -> choice.hasFields()),
+        choice.liveVersion());
+  }
 
   public RecoverArguments {
+    fields = fields.map(List::copyOf);
     if (paths.isEmpty()) {
       throw new IllegalArgumentException(
           "A recovery request must have at least one path to recover");
@@ -36,7 +61,12 @@ public record RecoverArguments(
         request.typed().paths(),
         request.oldCredentials().paths(),
         request.version(),
-        request.permissions().stream().sorted().toList());
+        request.permissions().stream().sorted().toList(),
+        request.choice());
+  }
+
+  public SecretChoice choice() {
+    return new SecretChoice(fields.orElse(List.of()), liveVersion);
   }
 
   public RecoveryRequest toRequest(DataApi api) {
@@ -46,7 +76,8 @@ public record RecoverArguments(
         Selection.of(typed),
         Selection.of(oldCredentials),
         secretVersion,
-        Set.copyOf(permissions));
+        Set.copyOf(permissions),
+        choice());
   }
 
   public static void requireWithin(List<WantedPath> paths, WantedPath exclusion)

@@ -12,7 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandWords;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -26,6 +28,7 @@ public record SuggestedRecover(
     String snapshot,
     SequencedSet<WantedPath> paths,
     Optional<Long> version,
+    SecretChoice choice,
     Set<Flag> flags,
     Exclusions exclusions,
     boolean hasPathFile)
@@ -61,6 +64,7 @@ public record SuggestedRecover(
         snapshot,
         new LinkedHashSet<>(arguments.paths()),
         arguments.secretVersion(),
+        arguments.choice(),
         flags,
         Exclusions.of(excluded, withheld),
         !Set.copyOf(arguments.typed()).containsAll(arguments.paths()));
@@ -68,7 +72,18 @@ public record SuggestedRecover(
 
   public static SuggestedRecover of(String snapshot, List<FullPath> paths, Flag... flags) {
     return new SuggestedRecover(
-        snapshot, wanted(paths), Optional.empty(), Set.of(flags), Exclusions.NONE, false);
+        snapshot,
+        wanted(paths),
+        Optional.empty(),
+        SecretChoice.NONE,
+        Set.of(flags),
+        Exclusions.NONE,
+        false);
+  }
+
+  /** Returns the command for a request with a live version, which names no snapshot. */
+  public static SuggestedRecover ofLiveVersion(RecoveryRequest request) {
+    return of(RecoverArguments.of(request), "", Set.of());
   }
 
   private static SequencedSet<WantedPath> wanted(List<FullPath> paths) {
@@ -86,22 +101,22 @@ public record SuggestedRecover(
   }
 
   /**
-   * Returns whether the command has {@code --to} or {@code --secret-version}. Those take a single
-   * path and allow few other options, so few commands can be derived from such a command.
+   * Returns whether the command has {@code --to}, or chooses fields or a version. Those take a
+   * single path and allow few other options, so few commands can be derived from such a command.
    */
   private boolean isRestricted() {
-    return isCopy() || version.isPresent();
+    return isCopy() || version.isPresent() || choice.isMade();
   }
 
   private SuggestedRecover with(
       SequencedSet<WantedPath> others, Exclusions excluded, Stream<Flag> all) {
     return new SuggestedRecover(
-        snapshot, others, version, all.collect(Collectors.toSet()), excluded, false);
+        snapshot, others, version, choice, all.collect(Collectors.toSet()), excluded, false);
   }
 
   /** Returns the same command for another snapshot. */
   SuggestedRecover from(String other) {
-    return new SuggestedRecover(other, paths, version, flags, exclusions, hasPathFile);
+    return new SuggestedRecover(other, paths, version, choice, flags, exclusions, hasPathFile);
   }
 
   private Optional<SuggestedRecover> repeatable() {
@@ -173,7 +188,8 @@ public record SuggestedRecover(
   static SuggestedRecover copy(String snapshot, FullPath item, FullPath target) {
     SequencedSet<WantedPath> path =
         new LinkedHashSet<>(List.of(new WantedPath(item.text(), target.text(), false)));
-    return new SuggestedRecover(snapshot, path, Optional.empty(), Set.of(), Exclusions.NONE, false);
+    return new SuggestedRecover(
+        snapshot, path, Optional.empty(), SecretChoice.NONE, Set.of(), Exclusions.NONE, false);
   }
 
   /**
@@ -200,7 +216,13 @@ public record SuggestedRecover(
     }
     words.each("--exclude", exclusions.typed());
     version.ifPresent(number -> words.add("--secret-version", number.toString()));
+    choice
+        .liveVersion()
+        .ifPresent(live -> words.add("--live-version", Long.toString(live.number())));
+    choice.fields().forEach(field -> words.option("--field", field));
     flags.stream().sorted().forEach(flag -> words.add(flag.option()));
-    return words.add("--snapshot").file(snapshot).toList();
+    return choice.liveVersion().isPresent()
+        ? words.toList()
+        : words.add("--snapshot").file(snapshot).toList();
   }
 }

@@ -82,6 +82,11 @@ public record Suggestions(
     return run.filter(SuggestedRecover.class::isInstance).map(SuggestedRecover.class::cast);
   }
 
+  /** Returns whether the command chooses fields or a live version of a KV secret. */
+  public boolean hasSecretChoice() {
+    return asRecover().filter(own -> own.choice().isMade()).isPresent();
+  }
+
   public boolean isCopy() {
     return asRecover().filter(SuggestedRecover::isCopy).isPresent();
   }

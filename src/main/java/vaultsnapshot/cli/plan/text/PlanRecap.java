@@ -54,6 +54,9 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
 
   private String source() {
     List<PlanReport.Snapshot> snapshots = report.snapshots();
+    if (snapshots.isEmpty()) {
+      return "using the secret's version history";
+    }
     Instant first = snapshots.getFirst().takenAt();
     if (report.operation() == PlanReport.Operation.RECOVER) {
       return "using the snapshot of " + Times.withAge(first, now);

@@ -182,6 +182,10 @@ public record PlanRenderer(
   }
 
   private List<Line> period() {
+    if (report.snapshots().isEmpty()) {
+      return Line.wrap(
+          "", "Source:   the secret's version history in this cluster", Colour.NONE, layout);
+    }
     PlanReport.Snapshot first = report.snapshots().getFirst();
     PlanReport.Snapshot last = report.snapshots().getLast();
     if (report.operation() == PlanReport.Operation.RECOVER) {
@@ -280,7 +284,10 @@ public record PlanRenderer(
     }
     counts.addAll(ResultRenderer.countFailures(plan.failures()));
     if (plan.unchanged() > 0) {
-      counts.add(plan.unchanged() + " already matching the snapshot");
+      counts.add(
+          plan.unchanged()
+              + " already matching "
+              + (report.snapshots().isEmpty() ? "that version" : "the snapshot"));
     }
     String text =
         "Plan: "

@@ -285,7 +285,9 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
   }
 
   private Note withoutHeaderDate(Note note) {
-    if (!placement.sharesLines() || !note.is(SideEffect.REVERTS_WRITES)) {
+    if (!placement.sharesLines()
+        || !note.is(SideEffect.REVERTS_WRITES)
+        || report.snapshots().isEmpty()) {
       return note;
     }
     Instant day = report.snapshots().getFirst().takenAt();

@@ -19,7 +19,12 @@ public final class Times {
   private Times() {}
 
   static String full(Instant time) {
-    return FULL.format(time) + " UTC";
+    return inUtc(time) + " UTC";
+  }
+
+  /** Formats a time for a place that already names the time zone. */
+  public static String inUtc(Instant time) {
+    return FULL.format(time);
   }
 
   public static String withAge(Instant time, Instant now) {
@@ -58,7 +63,8 @@ public final class Times {
             .window()
             .start()
             .or(report.window()::end)
-            .orElse(report.snapshots().getFirst().takenAt());
+            .or(() -> report.snapshots().stream().map(PlanReport.Snapshot::takenAt).findFirst())
+            .orElse(Instant.EPOCH);
     return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
   }
 

@@ -111,7 +111,7 @@ final class SavedPlanTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, newer version", "'\"2\"', is not a saved plan", "null, is not a saved plan"})
+  @CsvSource({"3, newer version", "'\"2\"', is not a saved plan", "null, is not a saved plan"})
   void unknownFormatIsRejected(String version, String problem) throws IOException {
     Path file = save(plan());
     Files.writeString(

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -47,6 +48,7 @@ final class SuggestedCommandTest {
         "s.snap",
         new LinkedHashSet<>(List.of(paths)),
         Optional.empty(),
+        SecretChoice.NONE,
         Set.of(),
         exclusions,
         false);

@@ -30,6 +30,7 @@ import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -147,7 +148,8 @@ final class SuggestionRoundTripTest {
             paths,
             oldCredentials ? paths : List.of(),
             Optional.of(3L).filter(_ -> form == 1),
-            permissions),
+            permissions,
+            SecretChoice.NONE),
         pick(List.of("a.snap", "s3://b/it's.snap")),
         Set.of());
   }

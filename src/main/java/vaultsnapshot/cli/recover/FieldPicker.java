@@ -1,0 +1,76 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.approval.PathList;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.recovery.plan.FieldDiff;
+
+/**
+ * Lists the fields in which a KV secret differs from its recovered value, and asks which to
+ * recover.
+ */
+record FieldPicker(CommandContext context, List<FieldDiff> edits) {
+
+  /** Returns the chosen names, or an empty list if the user goes back to the plan. */
+  List<String> ask(String typed) throws IOException, InterruptedException {
+    List<String> missing = namesWith(FieldDiff.Edit.ADD);
+    List<String> offered =
+        Stream.concat(missing.stream(), namesWith(FieldDiff.Edit.CHANGE).stream()).toList();
+    if (offered.isEmpty()) {
+      context.warn(
+          "No field of the recovered value is missing or different, so there is none to choose.");
+      return List.of();
+    }
+    List<String> names = namesIn(typed, offered);
+    if (!names.isEmpty() && offered.containsAll(names)) {
+      return names;
+    }
+    show(offered, missing);
+    while (true) {
+      String answer =
+          context.askForLine(
+              "Recover which fields? Type their names, or Enter to go back: ", "an answer");
+      names = namesIn(answer, offered);
+      if (offered.containsAll(names)) {
+        return names;
+      }
+      if (answer.matches("(?i)q|quit")) {
+        return List.of();
+      }
+      // Don't print the answer, because the user may have pasted a secret.
+      context.warn("Type names as the list shows them, separated by spaces.");
+    }
+  }
+
+  private void show(List<String> offered, List<String> missing) {
+    TextTable table = new TextTable().row("FIELD", "NOW");
+    offered.forEach(name ->
+        table.row(SafeText.word(name), missing.contains(name) ? "missing" : "has another value"));
+    context.printData(table.text());
+    List<String> added = namesWith(FieldDiff.Edit.REMOVE);
+    context.print(
+        "The fields that you don't choose stay as they are now%s."
+            .formatted(added.isEmpty() ? "" : ", including " + SafeText.words(added)));
+  }
+
+  private List<String> namesWith(FieldDiff.Edit edit) {
+    return edits.stream()
+        .filter(field -> field instanceof FieldDiff.Sensitive secret && secret.edit() == edit)
+        .map(FieldDiff::name)
+        .toList();
+  }
+
+  /** Splits an answer at spaces, and at the commas that aren't part of a name. */
+  static List<String> namesIn(String answer, List<String> offered) {
+    return PathList.words(answer).stream()
+        .flatMap(word ->
+            offered.contains(word)
+                ? Stream.of(word)
+                : Stream.of(word.split(",", -1)).filter(name -> !name.isEmpty()))
+        .toList();
+  }
+}

@@ -1,0 +1,67 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import picocli.CommandLine.Option;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+
+/** The options of {@code recover} that choose fields or a live version of one KV secret. */
+final class SecretOptions {
+
+  private static final List<String> FOR_OTHER_RUNS =
+      List.of("--paths", "--exclude", "--to", "--whole", "--exact", "--old-credentials");
+
+  @Option(
+      names = "--field",
+      paramLabel = "NAME",
+      description =
+          "Recover only this top-level field of one KV secret, and keep its other fields and metadata. Repeatable.")
+  private List<String> fields = List.of();
+
+  @Option(
+      names = "--live-version",
+      paramLabel = "NUMBER",
+      description =
+          "Recover this KV version from the running cluster. Needs no snapshot or unseal keys.")
+  private Optional<Long> liveVersion = Optional.empty();
+
+  /** Validates these options against the command's other arguments. */
+  SecretChoice read(List<WantedPath> paths, Predicate<String> isGiven)
+      throws InvalidInputException {
+    SecretChoice choice =
+        new SecretChoice(
+            fields,
+            liveVersion.map(number -> new SecretChoice.LiveVersion(number, Optional.empty())));
+    if (!choice.isMade()) {
+      return choice;
+    }
+    String option = liveVersion.isPresent() ? "--live-version" : "--field";
+    Optional<String> other = FOR_OTHER_RUNS.stream().filter(isGiven).findFirst();
+    if (other.isPresent()) {
+      throw new InvalidInputException(
+          "%s can't be combined with %s, because it edits one KV secret in place"
+              .formatted(option, other.get()));
+    }
+    if (paths.size() > 1
+        || paths.getFirst().isFolder()
+        || paths.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
+      throw new InvalidInputException(
+          option + " needs the path of one KV secret, without a trailing slash");
+    }
+    if (fields.contains("")) {
+      throw new InvalidInputException("--field needs the name of a field, such as username");
+    }
+    if (liveVersion.isPresent() && liveVersion.get() < 1) {
+      throw new InvalidInputException("--live-version needs a version number of 1 or more");
+    }
+    if (liveVersion.isPresent()
+        && (isGiven.test("--snapshot") || isGiven.test("--secret-version"))) {
+      throw new InvalidInputException(
+          "--live-version can't be combined with --snapshot or --secret-version, because it reads no snapshot");
+    }
+    return choice;
+  }
+}

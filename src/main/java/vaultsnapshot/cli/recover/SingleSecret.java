@@ -1,0 +1,94 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.SecretHistory;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.kv.SecretInSnapshot;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.SecretInCluster;
+
+/** The one KV secret that a request names, in the running cluster and in an open snapshot. */
+final class SingleSecret {
+
+  private final Task<Optional<SecretInCluster>> live;
+  private final Optional<SecretInSnapshot> stored;
+
+  private SingleSecret(Task<Optional<SecretInCluster>> live, Optional<SecretInSnapshot> stored) {
+    this.live = Task.once(live);
+    this.stored = stored;
+  }
+
+  static SingleSecret of(SecretInCluster live) {
+    return new SingleSecret(() -> Optional.of(live), Optional.empty());
+  }
+
+  /** Returns nothing unless the plan is for one path that may be a KV secret. Sends no request. */
+  static Optional<SingleSecret> of(RecoverRun run) throws IOException {
+    RecoveryRequest request = run.details().request();
+    if (!request.isForOneItem()) {
+      return Optional.empty();
+    }
+    String path = request.selection().paths().getFirst().path();
+    SnapshotMounts mounts = new SnapshotMounts(run.source());
+    if (mounts.owning(path).isEmpty()) {
+      // The mount may be newer than the snapshot.
+      return Optional.of(
+          new SingleSecret(
+              () -> SecretInCluster.inKvV2(request.api(), new FullPath(path)), Optional.empty()));
+    }
+    return SecretInSnapshot.at(mounts, path)
+        .map(stored ->
+            new SingleSecret(
+                () ->
+                    new LiveMounts(request.api())
+                        .findOrSuccessor(stored.mount())
+                        .map(engine -> new SecretInCluster(engine, stored.name())),
+                Optional.of(stored)));
+  }
+
+  Optional<SecretInCluster> live() throws IOException, InterruptedException {
+    return live.run();
+  }
+
+  SecretHistory history() throws IOException, InterruptedException {
+    return new SecretHistory(live(), stored);
+  }
+
+  int countStoredVersions() throws IOException, InterruptedException {
+    return stored.isPresent()
+        ? Task.unlessRefused(stored.get()::versions).orElse(List.of()).size()
+        : 0;
+  }
+
+  /** Returns the whole value from which a request recovers. */
+  JsonObject valueFor(RecoveryRequest request) throws IOException, InterruptedException {
+    Optional<SecretChoice.LiveVersion> version = request.choice().liveVersion();
+    return version.isPresent()
+        ? live()
+            .orElseThrow(SingleSecret::changed)
+            .read(version.get().number())
+            .orElseThrow(SingleSecret::changed)
+        : stored.orElseThrow().read(request.version());
+  }
+
+  /** Returns how that whole value differs from the current one. */
+  List<FieldDiff> editsFor(RecoveryRequest request) throws IOException, InterruptedException {
+    SecretInCluster secret = live().orElseThrow(SingleSecret::changed);
+    return secret.edits(secret.readCurrent().orElseThrow(SingleSecret::changed), valueFor(request));
+  }
+
+  private static ExplainedException changed() {
+    return new ExplainedException(
+        "The secret has changed since the plan was made. Quit, and run the command again.");
+  }
+}

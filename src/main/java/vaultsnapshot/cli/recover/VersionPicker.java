@@ -1,0 +1,181 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.recover.SecretHistory;
+import vaultsnapshot.recovery.recover.SecretHistory.Entry;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+
+/** Lists a KV secret's versions without their values, and asks which to recover. */
+final class VersionPicker {
+
+  private final CommandContext context;
+  private final SecretHistory history;
+  private final RecoveryRequest request;
+
+  VersionPicker(CommandContext context, SecretHistory history, RecoveryRequest request) {
+    this.context = context;
+    this.history = history;
+    this.request = request;
+  }
+
+  /** Returns the request for the chosen version, or nothing if the user goes back. */
+  Optional<RecoveryRequest> ask(String typed) throws IOException, InterruptedException {
+    show();
+    String answer = typed.isEmpty() ? question() : typed;
+    while (!answer.matches("(?i)|q|quit")) {
+      Optional<Entry> entry = find(answer);
+      // Don't print the answer, because the user may have pasted a secret.
+      Optional<String> problem =
+          entry.isPresent()
+              ? whyUnusable(entry.get())
+              : Optional.of("Type a version from the first column.");
+      if (problem.isEmpty()) {
+        return Optional.of(history.requestFor(entry.orElseThrow(), request));
+      }
+      context.warn(problem.get());
+      answer = question();
+    }
+    return Optional.empty();
+  }
+
+  private String question() throws IOException, InterruptedException {
+    return context.askForLine(
+        "Recover which version? Type it to see its plan, or Enter to go back: ", "an answer");
+  }
+
+  private Optional<Entry> find(String label) {
+    return history.newestFirst().stream()
+        .filter(entry -> labelOf(entry).equalsIgnoreCase(label))
+        .findFirst();
+  }
+
+  /** A snapshot's version gets a prefix if the cluster has reused its number. */
+  private String labelOf(Entry entry) {
+    long number = entry.version().number();
+    boolean isReused =
+        entry.live().isEmpty()
+            && history.newestFirst().stream()
+                .anyMatch(other -> other.live().isPresent() && other.version().number() == number);
+    return (isReused ? "s" : "") + number;
+  }
+
+  private Optional<String> whyUnusable(Entry entry) throws IOException, InterruptedException {
+    Optional<JsonObject> value = history.valueOf(entry);
+    if (value.isEmpty()) {
+      return Optional.of(
+          switch (entry.version().state()) {
+            case DELETED ->
+                "That version is deleted. To use it, first run 'vault kv undelete' for it.";
+            case DESTROYED ->
+                "That version is destroyed. Only a snapshot from before then has its value.";
+            case READABLE ->
+                "That version can't be read. Check that your token may read the secret.";
+          });
+    }
+    SecretChoice choice = request.choice();
+    List<String> missing = choice.missingFrom(value.get());
+    if (!missing.isEmpty()) {
+      return Optional.of("That version lacks %s.".formatted(SafeText.words(missing)));
+    }
+    Optional<Entry> current =
+        history.newestFirst().stream()
+            .filter(Entry::isCurrent)
+            .filter(Entry::isReadableInCluster)
+            .findFirst();
+    return current.isPresent()
+            && history.valueOf(current.get()).map(choice::partOf).equals(value.map(choice::partOf))
+        ? Optional.of("That version would change nothing. Choose another one.")
+        : Optional.empty();
+  }
+
+  private void show() throws IOException, InterruptedException {
+    TextTable table = new TextTable(0).row("VERSION", "WRITTEN (UTC)", "CHANGES");
+    for (Entry entry : history.newestFirst()) {
+      table.row(
+          labelOf(entry),
+          Times.inUtc(entry.version().writtenAt()),
+          changesOf(entry),
+          marksOf(entry));
+    }
+    context.printData(table.text());
+    context.print("Each version added (+), changed (~) or dropped (-) these fields.");
+  }
+
+  private String changesOf(Entry entry) throws IOException, InterruptedException {
+    Optional<JsonObject> value = history.valueOf(entry);
+    if (value.isEmpty()) {
+      return "unknown";
+    }
+    long number = entry.version().number();
+    Optional<Entry> base = history.before(entry);
+    if (base.isEmpty()) {
+      return number == 1
+          ? describe(Json.of(), value.get())
+          : "has " + list(value.get().keySet().stream().sorted().map(SafeText::word));
+    }
+    return describe(history.valueOf(base.get()).orElseThrow(), value.get())
+        + (base.get().version().number() == number - 1
+            ? ""
+            : " (since %s)".formatted(labelOf(base.get())));
+  }
+
+  private static String describe(JsonObject before, JsonObject after) {
+    return list(
+        FieldDiffs.ofSecret(before.asMap(), after.asMap(), JsonElement::equals).stream()
+            .map(FieldDiff::name)
+            .map(name -> signOf(before.has(name), after.has(name)) + SafeText.word(name))
+            .sorted());
+  }
+
+  private static String signOf(boolean existed, boolean exists) {
+    if (!existed) {
+      return "+ ";
+    }
+    return exists ? "~ " : "- ";
+  }
+
+  private static String list(Stream<String> fields) {
+    String text = fields.collect(Collectors.joining(", "));
+    return text.isEmpty() ? "none" : text;
+  }
+
+  private String marksOf(Entry entry) {
+    List<String> marks = new ArrayList<>();
+    if (entry.isCurrent()) {
+      marks.add("current");
+    }
+    if (!entry.version().isReadable()) {
+      marks.add(RecordJson.label(entry.version().state()));
+    }
+    if (entry.stored().filter(KvVersion::isCurrent).isPresent()) {
+      marks.add("current in the snapshot");
+    } else if (entry.hasDataInSnapshot() && !entry.isReadableInCluster()) {
+      marks.add("in the snapshot");
+    }
+    if (request
+        .choice()
+        .liveVersion()
+        .filter(planned -> entry.live().filter(planned::matches).isPresent())
+        .isPresent()) {
+      marks.add("in this plan");
+    }
+    return String.join(", ", marks);
+  }
+}

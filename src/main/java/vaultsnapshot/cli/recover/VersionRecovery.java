@@ -1,0 +1,94 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
+import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.PreparedRun;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.recover.api.LiveVersionRun;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.SecretInCluster;
+
+/**
+ * Recovers a KV version that the user has chosen. It offers no search, because an older snapshot
+ * can have another version with that number.
+ */
+final class VersionRecovery {
+
+  private final SnapshotRecovery recovery;
+  private final SingleSecret secret;
+  private final Optional<SnapshotPlan> snapshot;
+
+  /** Prepares to recover from the cluster, or from a plan's snapshot, which must stay open. */
+  VersionRecovery(SnapshotRecovery recovery, SingleSecret secret, Optional<SnapshotPlan> snapshot) {
+    this.recovery = recovery;
+    this.secret = secret;
+    this.snapshot = snapshot;
+  }
+
+  /** Runs {@code recover --live-version}. */
+  static RunResult ofLiveVersion(SnapshotRecovery recovery, RecoveryRequest request)
+      throws IOException, InterruptedException {
+    String path = request.selection().paths().getFirst().path();
+    SecretInCluster live =
+        SecretInCluster.inKvV2(request.api(), new FullPath(path))
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "--live-version needs a KV v2 secret, but %s isn't inside a KV v2 engine that your token can see. Nothing was changed."
+                        .formatted(SafeText.word(request.show(path)))));
+    return new VersionRecovery(recovery, SingleSecret.of(live), Optional.empty()).recover(request);
+  }
+
+  /**
+   * Shows the version's plan, and another after each further choice, until the user approves or
+   * quits.
+   */
+  RunResult recover(RecoveryRequest request) throws IOException, InterruptedException {
+    SecretMenu menu = new SecretMenu(recovery.execution(), Optional.of(secret), request);
+    RunResult result =
+        request.choice().liveVersion().isPresent()
+            ? fromCluster(request, menu)
+            : fromSnapshot(request, menu);
+    Optional<RecoveryRequest> next = menu.withVersion().or(menu::withFields);
+    return next.isPresent() ? recover(next.get()) : result;
+  }
+
+  private RunResult fromCluster(RecoveryRequest request, SecretMenu menu)
+      throws IOException, InterruptedException {
+    PlanExecution execution = recovery.execution();
+    SecretInCluster live = secret.live().orElseThrow();
+    PreparedRun prepared =
+        new PreparedLiveVersion(recovery, LiveVersionRun.planFor(request.at(live.path()), live));
+    if (execution.saved().isPresent()) {
+      return execution.run(prepared);
+    }
+    ApprovalPrompt prompt = execution.promptFor(prepared, OlderOption.none(recovery.context()));
+    prompt.offer(menu, menu.offerFor(prepared.plan()));
+    return execution.run(prompt);
+  }
+
+  private RunResult fromSnapshot(RecoveryRequest request, SecretMenu menu)
+      throws IOException, InterruptedException {
+    SnapshotPlan seen = snapshot.orElseThrow();
+    Hint source =
+        Hint.ofPlan(
+            "This plan uses the snapshot's version %d.".formatted(request.version().orElseThrow()));
+    return recovery
+        .recover(
+            recovery.plan(request, PathsLeftOut.NOTHING, seen.opened(), seen.origin()),
+            OlderOption.none(recovery.context()),
+            menu,
+            new DeclinedPlans(),
+            LaterEdits.NONE,
+            List.of(source))
+        .result();
+  }
+}
