@@ -54,7 +54,6 @@ import vaultsnapshot.recovery.trust.Use;
     header = "Recover specific secrets, roles or mounts from a snapshot.",
     footer = {
       "  vault-snapshot recover secret/app/db",
-      "  vault-snapshot recover secret/app/db --field username",
       "  vault-snapshot recover secret/app/ --snapshot 2026-11-22 --dry-run",
       "  vault-snapshot recover auth/approle/role/web --overwrite"
     },

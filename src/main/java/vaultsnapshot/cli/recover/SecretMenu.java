@@ -12,7 +12,6 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -70,11 +69,7 @@ final class SecretMenu implements OtherPlans {
   /** Asks whether to search older snapshots. Choosing a version instead counts as no. */
   boolean confirmsSearch(String question) throws IOException, InterruptedException {
     CommandContext context = execution.context();
-    int versions =
-        secret.isEmpty() || execution.backupCheck().mayRunOutOfUses()
-            ? 0
-            : Task.unlessRefused(() -> secret.orElseThrow().history().newestFirst().size())
-                .orElse(0);
+    int versions = countVersions();
     offersVersions = versions > 1;
     if (!offersVersions) {
       return context.confirms(question);
@@ -87,6 +82,17 @@ final class SecretMenu implements OtherPlans {
       answer = context.askForLine(question + " [y/N] ", "yes or no");
     } while (matches(answer) && !choose(answer));
     return answer.matches("(?i)y|yes");
+  }
+
+  private int countVersions() throws IOException, InterruptedException {
+    try {
+      return secret.isEmpty() || execution.backupCheck().mayRunOutOfUses()
+          ? 0
+          : secret.get().history().newestFirst().size();
+    } catch (ExplainedException unreadable) {
+      // The search works without this choice.
+      return 0;
+    }
   }
 
   @Override

@@ -116,6 +116,9 @@ final class VersionPicker {
     }
     context.printData(table.text());
     context.print("Each version added (+), changed (~) or dropped (-) these fields.");
+    if (!history.includesSnapshot()) {
+      context.print("Versions that only a snapshot has aren't listed.");
+    }
   }
 
   private String changesOf(Entry entry) throws IOException, InterruptedException {

@@ -68,6 +68,10 @@ public final class SecretHistory {
     entries.sort(Comparator.comparing((Entry entry) -> entry.version().writtenAt()).reversed());
   }
 
+  public boolean includesSnapshot() {
+    return snapshot.isPresent();
+  }
+
   public List<Entry> newestFirst() {
     return List.copyOf(entries);
   }

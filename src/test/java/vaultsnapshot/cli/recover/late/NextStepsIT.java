@@ -25,7 +25,6 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
@@ -297,16 +296,15 @@ final class NextStepsIT {
 
   @Test
   void recipeForOneFieldKeepsLineBreaksAndTypes() throws Exception {
-    Files.createSymbolicLink(vault.file("bin/jq"), InstalledTools.jq());
     cluster.put("app/db", "later");
     String recipe =
-        Page.read("docs/recover/recover.md")
-            .section("One field")
+        Page.read("docs/recover/fields-and-versions.md")
+            .section("Fields")
             .commands()
             .replace("./vault-snapshot", "vault-snapshot");
 
     for (String field : List.of("username", "port", "typo")) {
-      cluster.type(recipe.replace("username", field));
+      cluster.type(recipe.replace("username", field + " --yes"));
     }
 
     assertThat(vault.read("secret/data/app/db").get("data"))

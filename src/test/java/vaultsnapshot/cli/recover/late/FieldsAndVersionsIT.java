@@ -1,0 +1,264 @@
+package vaultsnapshot.cli.recover.late;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.json;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+
+/** Repairs secrets with both good and bad edits, before and after the next backup. */
+@Tag("both-products")
+final class FieldsAndVersionsIT {
+
+  /** Stands for the unseal keys among the answers. */
+  private static final String KEYS = "KEYS";
+
+  private static final String BEFORE = " --snapshot 2h";
+  private static final String OLD =
+      "{'username':'VALUE-u','host':'VALUE-h','password':'VALUE-old'}";
+  private static final String ROTATED = OLD.replace("old", "new");
+  private static final String ONLY_PASSWORD = "{'password':'VALUE-new'}";
+
+  @AutoClose private static BackedUpCluster cluster;
+  private static OperatedCluster vault;
+
+  @BeforeAll
+  static void backUpDamageAndBackUp() throws Exception {
+    cluster = new BackedUpCluster(4);
+    vault = cluster.vault;
+    vault.enable("secret", "kv2");
+    put("searched", "{'a':'1','b':'1'}");
+    cluster.backUpUntil(4);
+    put("searched", "{'a':'2','b':'2'}");
+    cluster.backUpUntil(3);
+    put("searched", "{'a':'2','b':'3'}");
+    List<String> dropped = names("dropped", 9);
+    List<String> stale = names("stale", 2);
+    List<String> rotated = names("rotated", 5);
+    Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked"))
+        .flatMap(List::stream)
+        .forEach(name -> put(name, OLD));
+    // The keyless offer ignores versions within the rounding of a snapshot's time.
+    Thread.sleep(1100);
+    cluster.backUpUntil(2);
+    Thread.sleep(1100);
+
+    dropped.forEach(name -> put(name, ONLY_PASSWORD));
+    stale.forEach(
+        name -> put(name, OLD.replace("old", "stale"), withPort(OLD.replace("old", "stale"))));
+    Stream.concat(rotated.stream(), names("created", 4).stream())
+        .forEach(name -> put(name, ROTATED, "{'password':'VALUE-bad'}"));
+    put("searched", "{'a':'3','b':'4'}");
+    put("labelled", ONLY_PASSWORD);
+    vault.delete("secret/metadata/reused");
+    put("reused", "{'other':'VALUE'}", ONLY_PASSWORD);
+    put("marked", ROTATED, ROTATED, ONLY_PASSWORD);
+    vault.write("secret/delete/marked", "{'versions':[2]}");
+    vault.write("secret/destroy/marked", "{'versions':[3]}");
+    cluster.backUpUntil(1);
+  }
+
+  private static List<String> names(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+  }
+
+  private static String withPort(String value) {
+    return value.replace("}", ",'port':5432}");
+  }
+
+  private static void put(String name, String... values) {
+    Stream.of(values).forEach(value -> vault.write("secret/data/" + name, "{'data':%s}", value));
+  }
+
+  private static void assertReads(String name, String value) {
+    assertThat(vault.read("secret/data/" + name).get("data")).isEqualTo(json(value));
+  }
+
+  private static String run(int exitCode, List<String> arguments, String... answers) {
+    TestCommandLine cli = TestCommandLine.compact(cluster.variables());
+    List<String> lines =
+        Stream.of(answers)
+            .flatMap(answer -> answer.equals(KEYS) ? vault.keys().stream() : Stream.of(answer))
+            .toList();
+    String screen =
+        output(
+            new Result(cli.run(lines, arguments.toArray(String[]::new)), cli.out(), cli.err()),
+            exitCode);
+    assertThat(screen).doesNotContain("VALUE");
+    return screen.replaceAll("\u001b\\[[\\d;]*[A-Za-z]", "");
+  }
+
+  private static String recover(int exitCode, String arguments, String... answers) {
+    return run(exitCode, List.of(("recover secret/" + arguments).split(" ")), answers);
+  }
+
+  private static void paste(String screen, String... answers) {
+    assertThat(PrintedCommand.allIn(screen)).as(screen).hasSize(1);
+    run(0, PrintedCommand.allIn(screen).getFirst().arguments(), answers);
+  }
+
+  @Test
+  void droppedFieldsReturnAndTheNewPasswordStays() {
+    assertThat(recover(0, "dropped0" + BEFORE, "f", "VALUE-typo", "username, host", "y"))
+        .containsPattern("host +missing")
+        .containsPattern("password +has another value");
+    recover(0, "dropped1", KEYS, "y", "f", "host username", "y");
+    recover(0, "dropped2 --field host --field username" + BEFORE, "y");
+    assertThat(recover(0, "dropped3 --field host --field username", KEYS, "y", "y"))
+        .contains("lacks host, username");
+    recover(0, "dropped4" + BEFORE, "f host username", "n", KEYS, "y");
+
+    names("dropped", 5).forEach(name -> assertReads(name, ROTATED));
+  }
+
+  @Test
+  void staleValueIsRevertedAndTheAddedFieldStays() {
+    recover(0, "stale0" + BEFORE, "f", "port", "password", "y");
+    recover(0, "stale1", KEYS, "y", "f", "password", "y");
+
+    names("stale", 2).forEach(name -> assertReads(name, withPort(OLD)));
+  }
+
+  @Test
+  void rotationBetweenTwoBackupsIsRecovered() {
+    assertThat(recover(0, "rotated0" + BEFORE, "v", "3", "9", "2", "y"))
+        .containsSubsequence("was written 2 times", "Type v")
+        .containsPattern("3  .*  - host, - username, ~ password +current\n +2  .*  ~ password\n");
+    vault.write("secret/metadata/rotated1", "{'custom_metadata':{'owner':'later'}}");
+    recover(0, "rotated1", KEYS, "v", "2", "y");
+    assertThat(recover(0, "rotated2", KEYS, "v", "", "y", "v", "2", "y"))
+        .containsPattern("1  .*username +current in the snapshot");
+
+    names("rotated", 3).forEach(name -> assertReads(name, ROTATED));
+    assertThat(vault.read("secret/metadata/rotated1").toString()).contains("later");
+  }
+
+  @Test
+  void secretThatIsNewerThanTheLastGoodBackupIsRecovered() {
+    recover(0, "created0" + BEFORE, KEYS, "v", "1", "y");
+    recover(0, "created1", KEYS, "v", "1", "y");
+    paste(recover(3, "created2" + BEFORE, KEYS, "y"), "y");
+    paste(recover(0, "created3", KEYS, "y"), "y");
+
+    names("created", 4).forEach(name -> assertReads(name, ROTATED));
+  }
+
+  @Test
+  void fieldsCanBeTakenFromAChosenVersion() {
+    recover(0, "rotated3", KEYS, "v", "2", "f", "password", "y");
+    assertReads("rotated3", ONLY_PASSWORD);
+  }
+
+  @Test
+  void quittingWritesNothingAndNeedsNoKeys() {
+    assertThat(recover(3, "rotated4" + BEFORE, "q"))
+        .contains("Nothing was changed")
+        .doesNotContain("hidden", "rollback");
+    recover(3, "rotated4", KEYS, "v", "2", "n");
+    assertThat(vault.read("secret/metadata/rotated4", "current_version")).isEqualTo("3");
+  }
+
+  @Test
+  void adviceWithoutKeysKeepsTheOtherFields() {
+    String screen = recover(3, "dropped5 --field host --field username --yes" + BEFORE);
+    assertThat(screen).doesNotContain("rollback");
+    paste(screen, "y");
+    assertReads("dropped5", ROTATED);
+  }
+
+  @Test
+  void scriptGetsNoNewChoice() {
+    List<String> answers = Stream.concat(vault.keys().stream(), Stream.of("v", "1", "y")).toList();
+    Result result =
+        new CommandRunner(cluster.variables())
+            .answer(answers, "recover", "secret/dropped6", "--field", "host");
+    assertThat(output(result, 3)).contains("Search 3 older").doesNotContain("Type v", "CHANGES");
+    assertReads("dropped6", ONLY_PASSWORD);
+  }
+
+  @Test
+  void misspelledFieldStopsTheOthersToo() {
+    assertThat(recover(3, "dropped7 --field host --field typo", KEYS, "y"))
+        .contains("None of the searched snapshots has secret/dropped7 with host, typo");
+    assertReads("dropped7", ONLY_PASSWORD);
+  }
+
+  @Test
+  void yesStillRecoversTheWholeValue() {
+    recover(0, "dropped8" + BEFORE, "y");
+    assertReads("dropped8", OLD);
+  }
+
+  @Test
+  void searchComparesOnlyTheChosenFields() {
+    recover(0, "searched --field a", KEYS, "y", "o", "y");
+    assertReads("searched", "{'a':'1','b':'4'}");
+  }
+
+  @Test
+  void reusedNumberHasTwoRows() {
+    assertThat(recover(0, "reused" + BEFORE, KEYS, "v", "s1", "f", "host username", "y"))
+        .containsPattern(" 1  .*\\+ other\n +s1  .*\\+ host");
+    assertReads("reused", ROTATED);
+  }
+
+  @Test
+  void deletedAndDestroyedVersionsAreMarkedAndStaySo() {
+    JsonObject metadata = vault.read("secret/metadata/marked");
+    assertThat(recover(3, "marked" + BEFORE, "v", "2", "3", "", "q"))
+        .containsPattern("\\(since 1\\) +current\n +3 .* destroyed\n +2 .* deleted\n");
+    assertThat(recover(0, "marked", KEYS, "n")).contains("--live-version 1");
+    assertThat(vault.read("secret/metadata/marked")).isEqualTo(metadata);
+  }
+
+  @Test
+  void offeredUndoKeepsALaterLabel() {
+    vault.write("secret/metadata/labelled", "{'custom_metadata':{'owner':'later'}}");
+    paste(recover(3, "labelled", KEYS, "o", "q"), KEYS, "127.0.0.1");
+    assertReads("labelled", OLD);
+    assertThat(vault.read("secret/metadata/labelled").toString()).contains("later");
+  }
+
+  @Test
+  void searchThatSkipsEverySnapshotFails(@TempDir Path history) throws Exception {
+    try (OperatedCluster fresh = new OperatedCluster(1)) {
+      fresh.enable("secret", "kv2");
+      fresh.write("secret/data/new", "{'data':{'a':'b'}}");
+      for (String name : List.of("a.snap", "b.snap")) {
+        vault.admin().snapshot(history.resolve(name));
+        // Snapshots are ordered by their times, which have whole seconds.
+        Thread.sleep(1100);
+      }
+      fresh.admin().snapshot(history.resolve("c.snap"));
+      TestCommandLine cli = TestCommandLine.onTerminal(fresh.variables());
+      String[] command = {"recover", "secret/", "--history", history.toString()};
+
+      String screen = output(fresh.run(cli, List.of("y"), command), 3);
+      assertThat(screen)
+          .contains("The search failed")
+          .doesNotContain("a policy or role", "found no");
+      assertThat(PrintedCommand.allIn(screen)).hasSize(1);
+      PrintedCommand advice = PrintedCommand.allIn(screen).getFirst();
+      assertThat(advice.valueOf("--snapshot").orElseThrow()).endsWith("b.snap");
+      output(vault.run(cli, List.of("y"), advice.arguments().toArray(String[]::new)), 0);
+      assertThat(fresh.has("secret/data/marked")).isTrue();
+
+      fresh.delete("secret/metadata/new");
+      output(fresh.run(cli, List.of("o", "y"), command), 0);
+    }
+  }
+}
