@@ -37,6 +37,8 @@ final class StaticSealIT {
   private static Result diffAfterTwoRotations;
   private static Result pauseAfterOneRotation;
   private static Result undoAfterTwoRotations;
+  private static Result restoreAfterOneRotation;
+  private static String withNewRootKey;
 
   private final CommandRunner withoutCluster = new CommandRunner(Map.of());
 
@@ -59,11 +61,17 @@ final class StaticSealIT {
                   "--snapshot",
                   rotated,
                   "--dry-run");
+      restoreAfterOneRotation =
+          new CommandRunner(variables(cluster))
+              .answer(keys("first", "second"), "restore", rotated, "--decrypt", "--dry-run");
       rotate(cluster, "third");
       diffAfterTwoRotations = diff(cluster, rotated, "first", "third", "second");
       undoAfterTwoRotations =
           new CommandRunner(variables(cluster))
               .answer(keys("first", "third", "second"), "undo", rotated, "--dry-run");
+      new BaoSetup(cluster.admin()).enableAuth("userpass", "later");
+      cluster.admin().post("sys/rotate/root");
+      withNewRootKey = cluster.admin().snapshot(folder.resolve("new-root.snap")).toString();
     }
 
     withRecoveryKeys = LocalCluster.start(Product.OPENBAO, 1, "first");
@@ -115,10 +123,38 @@ final class StaticSealIT {
 
   @Test
   void secondKeyIsTrustedWhileTheClusterHasIt() {
-    assertThat(diffAfterOneRotation.err()).doesNotContain("two different keys");
+    assertThat(List.of(diffAfterOneRotation, pauseAfterOneRotation, restoreAfterOneRotation))
+        .allSatisfy(
+            run -> assertThat(succeed(run).out() + run.err()).doesNotContain("two different keys"));
     assertThat(succeed(pauseAfterOneRotation).out())
         .contains("Downtime")
         .doesNotContain("tampering");
+  }
+
+  @Test
+  void copyNamesTheWayOut() {
+    try (LocalCluster copy = LocalCluster.start(Product.OPENBAO, 1, "copy")) {
+      CommandRunner cli = new CommandRunner(variables(copy));
+      List<String> all = keys("first", "second", "copy");
+      succeed(cli.answer(all, "restore", rotated, "--copy", "--no-backup", "--confirm=127.0.0.1"));
+      copy.admin().delete("sys/auth/lost");
+
+      Result refused = cli.answer(all, "recover", "auth/lost/", "--snapshot", rotated, "--dry-run");
+      Result afterwards =
+          cli.answer(
+              keys("third", "copy"),
+              "recover",
+              "auth/later/",
+              "--snapshot",
+              withNewRootKey,
+              "--dry-run");
+
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(refused.err()).contains("keys.md#two-static-keys");
+      assertThat(succeed(afterwards).out())
+          .contains("Downtime")
+          .doesNotContain("two different keys");
+    }
   }
 
   @Test

@@ -5,6 +5,8 @@ import static vaultsnapshot.cli.ClusterWithKms.succeed;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -97,14 +99,15 @@ final class TransitSealIT {
   }
 
   @Test
-  void ownSnapshotIsRewrittenAfterTheSealMovedToAnotherKey() {
+  void ownSnapshotIsRewrittenAfterTheSealMovedToAnotherKey() throws IOException {
+    Path history = Files.createDirectory(folder.resolve("migration"));
     JsonObject first = seal(TRANSIT, "old");
     JsonArray seals = new JsonArray();
     seals.add(Json.of("transit", first));
     try (LocalCluster cluster =
         LocalCluster.start(Product.OPENBAO, 1, node -> node.add("seal", seals), "old")) {
       new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
-      String before = cluster.admin().snapshot(folder.resolve("before-migration.snap")).toString();
+      String before = cluster.admin().snapshot(history.resolve("before.snap")).toString();
       new KvStore(cluster.admin(), "kv").delete("db");
       LocalNode node = cluster.leader();
       node.kill();
@@ -122,6 +125,14 @@ final class TransitSealIT {
       node.configure(List.of());
       restart(cluster);
       cluster.leader();
+
+      // The keyring shows that both snapshots are this cluster's, so a search reads both.
+      cluster.admin().snapshot(history.resolve("after.snap"));
+      assertThat(
+              cli(cluster, TRANSIT, "old,new")
+                  .answer(List.of("y", "n"), "recover", "kv/db", "--history", history.toString())
+                  .out())
+          .contains("1 to create");
 
       assertThat(cli(cluster, TRANSIT, "old").run("restore", before, "--dry-run").err())
           .contains("list both names");

@@ -11,6 +11,7 @@ import static vaultsnapshot.support.keys.Forger.Edit.START_FROM_PRODUCTION;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -209,6 +210,32 @@ final class ForgedCopyIT {
                 "--dry-run");
 
     assertThat(plan.out()).as(plan.err()).contains("from-staging", "claims this cluster's ID");
+  }
+
+  @Test
+  void historyWithBothClustersKeysIsKeptApart() throws Exception {
+    Path history = Files.createDirectory(newFile());
+    Files.move(Path.of(forge(CLUSTER_ID)), history.resolve("staging.snap"));
+    // An archive's time has whole seconds.
+    Thread.sleep(1_500);
+    Files.move(production.snapshot(), history.resolve("production.snap"));
+    String option = "--history=" + history;
+    List<String> answers = new ArrayList<>(production.keys());
+    answers.addAll(List.of("y", "y", "y"));
+
+    Result verified =
+        production
+            .cli()
+            .answer(staging.keys(), "verify", "staging.snap", option, "--decrypt", "--json");
+    Result searched =
+        production.cli().answer(answers, "recover", "sys/policies/acl/from-staging", option);
+
+    assertThat(searched.err()).contains("other keys than the first snapshot");
+    assertThat(production.server().admin().list("sys/policies/acl")).doesNotContain("from-staging");
+    if (staging.keys().isEmpty()) {
+      assertThat(verified.err()).contains("a different seal key");
+      assertThat(verified.out()).contains("\"checkedForForgery\": false");
+    }
   }
 
   @Test

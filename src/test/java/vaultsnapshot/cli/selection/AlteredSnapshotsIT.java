@@ -320,6 +320,9 @@ final class AlteredSnapshotsIT {
                 .run("recover", "kv/db", "--overwrite", "--yes", "--snapshot", address);
         assertQuiet(recovered);
         assertThat(recovered.err()).contains("couldn't be compared");
+        Result read =
+            new CommandLineProcess(folder, source).run("kv", "get", "kv/db", "--snapshot", address);
+        assertThat(succeed(read).err()).doesNotContain("seal key");
       }
     }
 

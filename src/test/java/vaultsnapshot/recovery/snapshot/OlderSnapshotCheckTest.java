@@ -9,6 +9,9 @@ import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,11 +19,14 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -78,6 +84,37 @@ final class OlderSnapshotCheckTest {
       assertThatThrownBy(() -> forged.unsealWith(rekeyed, NO_KMS))
           .hasMessageContaining("can't be checked for tampering");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"awskms, 'awskms '", "awskms, plugin", "static, 'static '", "static, plugin"})
+  void clustersKeyIsCheckedUnderAnyType(String name, String type) throws IOException {
+    OpenSnapshot current = open(name);
+    byte[] config = Json.of("type", type).toString().getBytes(UTF_8);
+    SealedMessage rootKey = current.sealKeys().ofRootKey().message();
+    byte[] onlyNamed = rootKey.withContent(new byte[48], OTHER_KEY).bytes();
+    byte[] onlyOpened =
+        new String(rootKey.bytes(), StandardCharsets.ISO_8859_1)
+            .replace(rootKey.keyId(), "x".repeat(rootKey.keyId().length()))
+            .getBytes(StandardCharsets.ISO_8859_1);
+    byte[] foreign = {10, 1, 0};
+
+    for (byte[] own : List.of(onlyNamed, onlyOpened)) {
+      for (List<byte[]> parts : List.of(List.of(own, foreign), List.of(foreign, own))) {
+        SealedSnapshot forged =
+            change(
+                name,
+                entries ->
+                    entries.putAll(
+                        Map.of(
+                            "core/seal-config", config, SealedSnapshot.ROOT_KEY, parts.getFirst())),
+                (_, _) -> parts.getLast());
+        assertThatThrownBy(() -> forged.unsealWith(current, NO_KMS)).hasMessageContaining(CHANGED);
+      }
+    }
+    SealedSnapshot renamedByTheCluster =
+        sealed(new CraftedSnapshot(current).withPlain("core/seal-config", config).archive());
+    assertThat(renamedByTheCluster.unsealWith(current, NO_KMS).isAuthentic()).isTrue();
   }
 
   @Test
