@@ -161,6 +161,7 @@ final class FailedWritesIT {
     assertThat(OperatedCluster.output(first, isOpenBao ? 2 : 0))
         .contains("VAULT_NAMESPACE and BAO_NAMESPACE");
     assertThat(vault.has(path)).isEqualTo(!isOpenBao);
+    vault.delete(path);
     variables.put("BAO_NAMESPACE", isOpenBao ? name + "/" : "root");
     Result second = run(new TestCommandLine(variables), command, snapshot, policy);
     assertThat(OperatedCluster.output(second, 0)).doesNotContain("and BAO_NAMESPACE");
