@@ -28,12 +28,6 @@ final class IncidentPicker {
   private final Scope scope;
   private final RecentChanges changes;
 
-  /**
-   * The user's choice, as the arguments FROM and TO of {@code undo}. An empty {@code to} means the
-   * running cluster.
-   */
-  record Range(String from, Optional<String> to) {}
-
   IncidentPicker(ClusterAccess access, SnapshotHistory history, Scope scope)
       throws IOException, InterruptedException {
     this.context = access.context();
@@ -46,15 +40,15 @@ final class IncidentPicker {
    * Shows the list, and returns the range that the user picks. Returns nothing if the user quits,
    * or there is nothing to pick.
    */
-  Optional<Range> pick() throws IOException, InterruptedException {
+  Optional<UndoPeriod> pick() throws IOException, InterruptedException {
     show();
     while (!rows().isEmpty() || changes.hasMore()) {
       String answer = context.askForLine(question(), "a row number");
-      Optional<Range> range =
+      Optional<UndoPeriod> range =
           parse(
               answer,
               rows().stream()
-                  .map(row -> new Range(row.from().location(), row.to().map(Point::location)))
+                  .map(row -> new UndoPeriod(row.from().location(), row.to().map(Point::location)))
                   .toList());
       if (range.isPresent() || answer.matches("(?i)q|quit")) {
         return range;
@@ -77,7 +71,7 @@ final class IncidentPicker {
             .formatted(changes.hasMore() ? "list [m]ore, " : "");
   }
 
-  static Optional<Range> parse(String answer, List<Range> newestFirst) {
+  static Optional<UndoPeriod> parse(String answer, List<UndoPeriod> newestFirst) {
     Matcher rows = ROWS.matcher(answer);
     if (!rows.matches()) {
       return Optional.empty();
@@ -90,7 +84,7 @@ final class IncidentPicker {
       return Optional.empty();
     }
     return Optional.of(
-        new Range(newestFirst.get(oldest - 1).from(), newestFirst.get(newest - 1).to()));
+        new UndoPeriod(newestFirst.get(oldest - 1).from(), newestFirst.get(newest - 1).to()));
   }
 
   private List<Interval> rows() {

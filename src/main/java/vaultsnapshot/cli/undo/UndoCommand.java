@@ -156,11 +156,7 @@ public final class UndoCommand implements Callable<Integer> {
               Operation.UNDO, Objects.requireNonNull(spec).commandLine().getParseResult());
       UndoArguments arguments =
           saved.isPresent() ? saved.get().request(UndoArguments.class) : readArguments();
-      if (saved.isPresent()) {
-        from = saved.get().snapshots().getFirst().location();
-        to =
-            saved.get().snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst();
-      }
+      UndoPeriod period = saved.map(UndoCommand::periodOf).orElse(new UndoPeriod(from, to));
       planOptions.choosePlacement(
           context, Objects.requireNonNull(spec).commandLine().getParseResult());
       CommandContext text = runRecord.textContext();
@@ -172,12 +168,19 @@ public final class UndoCommand implements Callable<Integer> {
             new PlanExecution(
                 access, planOptions, pause, interaction(), saved, runRecord, listed.hints());
         RunResult result =
-            from.isEmpty() ? pickAndUndo(arguments, execution) : undo(arguments, execution);
+            period.from().isEmpty()
+                ? pickAndUndo(arguments, execution)
+                : undo(period, arguments, execution);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
       } catch (ExplainedException refusal) {
         throw runRecord.corrected(refusal);
       }
     }
+  }
+
+  private static UndoPeriod periodOf(SavedPlan saved) {
+    List<String> locations = saved.snapshots().stream().map(PlanReport.Snapshot::location).toList();
+    return new UndoPeriod(locations.getFirst(), locations.stream().skip(1).findFirst());
   }
 
   /**
@@ -200,32 +203,32 @@ public final class UndoCommand implements Callable<Integer> {
       IncidentPicker picker, UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
     while (true) {
-      Optional<IncidentPicker.Range> range = picker.pick();
-      if (range.isEmpty()) {
+      Optional<UndoPeriod> period = picker.pick();
+      if (period.isEmpty()) {
         execution.context().print("Nothing was changed.");
         RunResult cancelled = RunResult.of(RunResult.Status.CANCELLED);
         execution.runRecord().finish(cancelled);
         return cancelled;
       }
-      from = range.get().from();
-      to = range.get().to();
-      RunResult result = undo(arguments, execution);
+      RunResult result = undo(period.get(), arguments, execution);
       if (interaction().dryRun() || execution.runRecord().hasStarted()) {
         return result;
       }
     }
   }
 
-  private RunResult undo(UndoArguments arguments, PlanExecution execution)
+  private RunResult undo(UndoPeriod period, UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
     try (SelectedSnapshot first =
-            SnapshotSelector.select(execution.context(), from, SnapshotSelector.Doubt.FAILS);
+            SnapshotSelector.select(
+                execution.context(), period.from(), SnapshotSelector.Doubt.FAILS);
         SelectedSnapshot second =
-            to.isPresent()
+            period.to().isPresent()
                 ? SnapshotSelector.select(
-                    execution.context(), to.get(), SnapshotSelector.Doubt.FAILS)
+                    execution.context(), period.to().get(), SnapshotSelector.Doubt.FAILS)
                 : null) {
-      UndoTimes times = UndoTimes.of(context, from, first, to, Optional.ofNullable(second));
+      UndoTimes times =
+          UndoTimes.of(context, period.from(), first, period.to(), Optional.ofNullable(second));
       PlanReport.Cluster cluster = execution.checkCluster();
       checkToken(execution);
       context.note(TextKind.SOURCE, "From: " + first.location());
