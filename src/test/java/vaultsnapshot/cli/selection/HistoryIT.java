@@ -274,7 +274,7 @@ final class HistoryIT {
     takeOld(1);
 
     assertThat(run(3, List.of("yes"), "recover", "secret/" + own).err())
-        .contains("other-keys.snap: It has other keys", "None of the searched snapshots");
+        .contains("other-keys.snap: It has other keys", "skipped all older snapshots");
   }
 
   @Test
