@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 
 /** Runs the scripts of docs/recover/prepare-backups.md with the real programs. */
@@ -57,8 +57,8 @@ final class PrepareBackupsIT {
 
   @Test
   void gpgIsDecryptedInsideAndOutsideOfTar() throws Exception {
-    Machine.assumeProgram("gpg");
-    type(
+    typeWith(
+        "gpg",
         """
         trap 'gpgconf --kill gpg-agent' EXIT
         gpg --batch --passphrase '' --quick-generate-key backup future-default
@@ -74,8 +74,8 @@ final class PrepareBackupsIT {
 
   @Test
   void ageIsDecrypted() throws Exception {
-    Machine.assumeProgram("age");
-    type(
+    typeWith(
+        "age",
         """
         age-keygen -o key
         export AGE_IDENTITY=key
@@ -105,6 +105,13 @@ final class PrepareBackupsIT {
         Shell.awsCli(aws) + "export -f aws\n" + command + "\n", folder, aws.environment());
 
     assertHasAllSnapshots("versions");
+  }
+
+  private void typeWith(String tool, String commands) throws Exception {
+    Shell.BASH.type(
+        commands + "\n",
+        folder,
+        Map.of("PATH", InstalledTools.encryptionTool(tool) + ":" + System.getenv("PATH")));
   }
 
   private String type(String commands) throws Exception {

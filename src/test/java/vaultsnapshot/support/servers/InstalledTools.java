@@ -72,11 +72,12 @@ public final class InstalledTools {
     return pathOf("nginx", "bin/nginx");
   }
 
-  /** Returns jq, and skips the test without it. */
-  public static Path jq() {
+  /** Returns the directory with the programs of age or gpg, and skips the test without it. */
+  public static Path encryptionTool(String name) {
     assumeTrue(
-        Files.isExecutable(pathOf("jq", "bin/jq")), "Needs jq. Install it with: tools/install jq");
-    return pathOf("jq", "bin/jq");
+        Files.isExecutable(pathOf(name, "bin/" + name)),
+        "Needs %1$s. Install it with: tools/install %1$s".formatted(name));
+    return pathOf(name, "bin");
   }
 
   /** Returns the directory with the unpacked packages of slapd, and skips the test without it. */
