@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static vaultsnapshot.cli.recover.OperatedCluster.json;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
@@ -39,6 +40,7 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /** What {@code --field} and {@code --live-version} write, save and refuse. */
@@ -125,7 +127,11 @@ final class ChosenFieldsIT {
   void savedPlanIsRefusedAfterAnEditOrARecreation(boolean isLive) throws IOException {
     String name = "outdated-" + isLive;
     Path file = vault.file(name);
-    output(run(overwrite(name, isLive) + " --out " + file), 0);
+    String command = overwrite(name, isLive);
+    // After the second recreation below, only the versions' times differ from the plan.
+    vault.delete("secret/metadata/" + name);
+    overwrite(name, true);
+    output(run(command + " --out " + file), 0);
     for (String key : isLive ? List.of("fields", "liveVersion") : List.of("fields")) {
       JsonObject edited = json(Files.readString(file));
       edited.getAsJsonObject("request").remove(key);
@@ -301,6 +307,7 @@ final class ChosenFieldsIT {
   @Test
   @Tag("openbao-only")
   void pathMayStartWithANamespace() {
+    assumeTrue(Product.chosen() == Product.OPENBAO, "Needs namespaces");
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/mounts/apps", "{'type':'kv-v2'}");
     Waiting.until("the mount", Duration.ofSeconds(30), () -> vault.has("team/apps/config"));
