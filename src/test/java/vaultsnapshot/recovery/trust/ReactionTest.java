@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import vaultsnapshot.support.servers.InstalledTools;
 
 /** Holds the code to the table in SECURITY.md. */
 final class ReactionTest {
+  private static final List<Use> COLUMNS =
+      List.of(Use.READ, Use.VERIFY, Use.RECOVER, Use.RECOVER_WHOLE, Use.UNDO, Use.RESTORE);
   private static final Note WARNING = Notice.TWO_SEAL_KEYS.note();
 
   @TestFactory
@@ -38,7 +41,7 @@ final class ReactionTest {
         .as("SECURITY.md needs a row")
         .isTrue();
     String promised =
-        row.map(cells -> cells.split("\\|", -1)[use.ordinal() + 2].strip()).orElse("go on");
+        row.map(cells -> cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].strip()).orElse("go on");
     User user = new User();
     Reactions reactions = new Reactions(use, user);
     SnapshotChecks checks =
