@@ -3,6 +3,7 @@ package vaultsnapshot.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ final class PrepareBackupsIT {
             """
             tar -czf packed/vault.tar.gz day1
             tar -czf 'packed/a b/vault.tar.gz' day2
+            touch -d 2026-01-05T00:00:00Z packed/vault.tar.gz
             cp day3/raft.snap packed/plain.tar.gz
             head -c 3000 packed/vault.tar.gz > packed/broken.tgz
             """
@@ -52,6 +54,9 @@ final class PrepareBackupsIT {
                 + " || echo status=$?");
 
     assertThat(screen).containsPattern("Skipped .*broken.tgz").contains("status=1");
+    assertThat(folder.resolve("snapshots").toFile().listFiles())
+        .extracting(File::lastModified)
+        .contains(Instant.parse("2026-01-05T00:00:00Z").toEpochMilli());
     assertHasAllSnapshots("snapshots");
   }
 
@@ -63,7 +68,7 @@ final class PrepareBackupsIT {
         trap 'gpgconf --kill gpg-agent' EXIT
         gpg --batch --passphrase '' --quick-generate-key backup future-default
         gpg -e -r backup < day1/raft.snap > packed/raft.snap.gpg
-        tar -czf - day2 | gpg -e -r backup > packed/vault.tar.gz.gpg
+        tar -czf - day2 | gpg -e -r backup > packed/vault-2.gpg
         gpg -e -r backup day3/raft.snap
         tar -czf packed/vault.tgz day3/raft.snap.gpg
         """
@@ -105,6 +110,8 @@ final class PrepareBackupsIT {
         Shell.awsCli(aws) + "export -f aws\n" + command + "\n", folder, aws.environment());
 
     assertHasAllSnapshots("versions");
+    assertThat(Files.getLastModifiedTime(folder.resolve("versions/1-raft.snap")))
+        .isGreaterThanOrEqualTo(Files.getLastModifiedTime(folder.resolve("versions/3-raft.snap")));
   }
 
   private void typeWith(String tool, String commands) throws Exception {

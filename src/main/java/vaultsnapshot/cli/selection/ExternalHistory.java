@@ -48,6 +48,9 @@ public final class ExternalHistory implements SnapshotHistory {
   public static final String HOW_TO_UNPACK =
       "If your job packs or encrypts its snapshots, see docs/recover/prepare-backups.md#unpack-or-decrypt-a-folder";
 
+  private static final String HOW_TO_GET_VERSIONS =
+      "If your job overwrites one key in a versioned bucket, see docs/recover/prepare-backups.md#download-the-versions-of-one-key";
+
   private final CommandContext context;
   private final HistoryAddress address;
   private final Timeline timeline;
@@ -285,6 +288,9 @@ public final class ExternalHistory implements SnapshotHistory {
     if (timeline.known().stream().anyMatch(HistoryFile::mayBePacked)) {
       lines.add(HOW_TO_UNPACK);
     }
+    if (address.isInS3() && timeline.known().size() == 1) {
+      lines.add(HOW_TO_GET_VERSIONS);
+    }
     lines.addAll(describeIgnored());
     if (timeline.names().isEmpty() && timeline.skippedFolders().isEmpty()) {
       lines.add(
@@ -336,8 +342,7 @@ public final class ExternalHistory implements SnapshotHistory {
     if (usable.isEmpty() || !usable.stream().skip(1).allMatch(usable.getFirst()::isCopyOf)) {
       return Optional.empty();
     }
-    return Optional.of(
-        "This history has only one snapshot. If your job overwrites it in a versioned bucket, see docs/recover/prepare-backups.md#download-the-versions-of-one-key");
+    return Optional.of("This history has only one snapshot. " + HOW_TO_GET_VERSIONS);
   }
 
   @Override

@@ -1,15 +1,20 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -27,9 +32,39 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
     HistoryFile chosen = history.timeline().get(position).orElseThrow();
     history.requireOneCluster(position);
     history.describeSkippedFolders().ifPresent(context::noteOnce);
-    reportSkipped(chosen, until, doubt);
+    Optional<HistoryFile> primary =
+        history.timeline().lastPrimary(until).filter(_ -> chosen.isSecondary());
+    reportSkipped(chosen, primary, until, doubt);
+    if (primary.isPresent()) {
+      warnOfOtherNodes(chosen, primary.get());
+    }
     history.describeSingleSnapshot().ifPresent(context::noteOnce);
     return history.select(history.entryOf(chosen));
+  }
+
+  /** Another cluster's newer snapshots can have higher Raft indexes too, and then cause no drop. */
+  private void warnOfOtherNodes(HistoryFile chosen, HistoryFile primary)
+      throws InterruptedException {
+    try {
+      Collection<String> nodes = nodesOf(chosen);
+      if (!nodes.isEmpty() && Collections.disjoint(nodes, nodesOf(primary))) {
+        context.warnOnce(
+            "Warning: %s has none of the nodes of %s. Either all nodes were replaced, or its subfolder belongs to another cluster. In that case, pass this snapshot by name:\n  %s"
+                .formatted(
+                    Printable.line(chosen.name()),
+                    Printable.line(primary.name()),
+                    SafeText.word(history.locationOf(primary))));
+      }
+    } catch (IOException unreadable) {
+      // The command reports that if it needs the file.
+    }
+  }
+
+  private Collection<String> nodesOf(HistoryFile file) throws IOException, InterruptedException {
+    try (InputStream in = history.select(history.entryOf(file)).openArchive(Deadlines.lookUp());
+        ArchiveReader archive = new ArchiveReader(in)) {
+      return archive.meta().nodes();
+    }
   }
 
   private int positionAt(Instant until) throws IOException, InterruptedException {
@@ -67,14 +102,24 @@ record FolderSelection(CommandContext context, ExternalHistory history) {
   /**
    * Reports the files without a usable time that may match the requested time better than the
    * chosen snapshot.
+   *
+   * @param primary the snapshot that would be chosen without the secondary folders, if it is
+   *     another. A tier's copy can be stored long after a later backup has failed
    */
-  private void reportSkipped(HistoryFile chosen, Instant until, SnapshotSelector.Doubt doubt)
+  private void reportSkipped(
+      HistoryFile chosen,
+      Optional<HistoryFile> primary,
+      Instant until,
+      SnapshotSelector.Doubt doubt)
       throws ExplainedException {
     List<HistoryFile> skipped =
         history.timeline().known().stream()
             .filter(file -> file.problem().isPresent() && !file.beforeRestore())
             .filter(file ->
-                file.state() == HistoryFile.State.MISDATED || mayMatchBetter(file, chosen, until))
+                file.state() == HistoryFile.State.MISDATED
+                    || mayMatchBetter(file, chosen, until)
+                    || (file.storedAt().isAfter(chosen.time())
+                        && primary.filter(older -> mayMatchBetter(file, older, until)).isPresent()))
             .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
             .toList();
     List<HistoryFile> unknown =

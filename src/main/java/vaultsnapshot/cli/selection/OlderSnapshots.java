@@ -31,9 +31,18 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
       CommandContext context, SnapshotHistory history, String location)
       throws IOException, InterruptedException {
     OptionalInt position = history.positionOf(location);
-    return position.isPresent() && history.get(position.getAsInt() + 1).isPresent()
+    return position.isPresent() && hasSnapshotFrom(history, position.getAsInt() + 1)
         ? Optional.of(new OlderSnapshots(context, history, position.getAsInt() + 1))
         : Optional.empty();
+  }
+
+  private static boolean hasSnapshotFrom(SnapshotHistory history, int start)
+      throws IOException, InterruptedException {
+    int position = start;
+    while (history.get(position).filter(history::isBystander).isPresent()) {
+      position++;
+    }
+    return history.get(position).isPresent();
   }
 
   /** Returns the snapshots up to a time, if there are any. */

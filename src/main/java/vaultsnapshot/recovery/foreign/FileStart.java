@@ -22,22 +22,25 @@ public sealed interface FileStart {
    * @param problem a sentence that says why
    * @param mayHoldSnapshot whether the content suggests a snapshot, which may be packed, encrypted
    *     or damaged
+   * @param isSnapshotStart whether the file starts with a snapshot's first member, as a truncated
+   *     one does
    */
-  record Other(String problem, boolean mayHoldSnapshot) implements FileStart {}
+  record Other(String problem, boolean mayHoldSnapshot, boolean isSnapshotStart)
+      implements FileStart {}
 
   /** Examines the first {@link OuterGzip#START_BYTES} of a file, or all of a shorter one. */
   static FileStart of(byte[] start) {
     byte[] archive = OuterGzip.isIn(start) ? OuterGzip.gunzip(start) : start;
     Format format = Format.of(archive);
     if (format != Format.SNAPSHOT) {
-      return new Other("It is %s.".formatted(format.description), mayHoldSnapshot(archive));
+      return new Other("It is %s.".formatted(format.description), mayHoldSnapshot(archive), false);
     }
     try (ArchiveReader reader = new ArchiveReader(new ByteArrayInputStream(archive))) {
       return reader.time().equals(Instant.EPOCH)
-          ? new Other("Its archive has no time. To use it anyway, pass it by name.", true)
+          ? new Other("Its archive has no time. To use it anyway, pass it by name.", true, true)
           : new Snapshot(reader.time(), reader.meta().index());
     } catch (IOException damaged) {
-      return new Other(Failures.sentence(damaged), true);
+      return new Other(Failures.sentence(damaged), true, true);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import vaultsnapshot.core.catalog.BucketOverview;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.foreign.FileStart;
@@ -32,10 +33,7 @@ final class FileProbes {
   /** Returns those of the files that still exist, and may have been meant as snapshots. */
   List<HistoryFile> read(List<Listed> files) throws IOException, InterruptedException {
     List<Listed> unread =
-        files.stream()
-            .filter(file -> !results.containsKey(file) && !isTooSmall(file))
-            .distinct()
-            .toList();
+        files.stream().filter(file -> !results.containsKey(file)).distinct().toList();
     if (!unread.isEmpty()) {
       // Send the first request from the caller's thread, because renewing AWS credentials can
       // prompt for an MFA code.
@@ -53,7 +51,11 @@ final class FileProbes {
 
   /** Returns whether a file that was read has neither the name nor the content of a snapshot. */
   boolean isUnrelated(Listed file) {
-    return isTooSmall(file) || unrelated.contains(file);
+    return unrelated.contains(file);
+  }
+
+  Stream<HistoryFile> readSoFar() {
+    return results.values().stream().flatMap(Optional::stream);
   }
 
   /** Returns the latest time that the file's archive may have. */
@@ -62,7 +64,12 @@ final class FileProbes {
   }
 
   private Optional<HistoryFile> examine(Listed file) throws IOException, InterruptedException {
-    return switch (probe(file)) {
+    SnapshotFolder.Probe probe = probe(file);
+    if (isTooSmall(file) && !isTruncatedSnapshot(probe)) {
+      unrelated.add(file);
+      return Optional.empty();
+    }
+    return switch (probe) {
       case SnapshotFolder.Deleted _ -> Optional.empty();
       case SnapshotFolder.Refused(State state, String reason) ->
           Optional.of(HistoryFile.withProblem(file, state, reason));
@@ -77,6 +84,11 @@ final class FileProbes {
         yield Optional.of(HistoryFile.withProblem(file, state, other.problem()));
       }
     };
+  }
+
+  private static boolean isTruncatedSnapshot(SnapshotFolder.Probe probe) {
+    return probe instanceof SnapshotFolder.Read(FileStart start, String _)
+        && (!(start instanceof FileStart.Other other) || other.isSnapshotStart());
   }
 
   private SnapshotFolder.Probe probe(Listed file) throws IOException, InterruptedException {

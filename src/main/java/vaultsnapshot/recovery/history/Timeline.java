@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.history;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -150,6 +151,17 @@ public final class Timeline implements AutoCloseable {
       }
     }
     return copies.stream().min(HistoryFile.NEWEST_FIRST).map(HistoryFile::name);
+  }
+
+  /**
+   * Returns the newest snapshot up to a time outside the secondary folders, among those read or
+   * sampled.
+   */
+  public Optional<HistoryFile> lastPrimary(Instant until) {
+    return probes
+        .readSoFar()
+        .filter(file -> file.isSelectable() && !file.isSecondary() && !file.time().isAfter(until))
+        .min(HistoryFile.NEWEST_FIRST);
   }
 
   /** Returns the names of all files, including unrelated ones. */

@@ -265,6 +265,54 @@ final class HistoryLayoutsIT extends HistoryFixture {
     assertThat(restoreTest(3)).contains("may be a better match: b.snap.age");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void lateCopyIntoATierHidesNoFailedBackup(Storage chosen) throws Exception {
+    storage = chosen;
+    store("1.snap", 9, 10);
+    store("5.snap", CURL_ERROR, ago(3));
+    store("weekly/2.snap", snapshot(6, 20), ago(1));
+
+    assertThat(restoreTest(3)).contains("may be a better match: 5.snap");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void tinyTruncatedSnapshotMattersUnderAnyName(Storage chosen) throws Exception {
+    storage = chosen;
+    store("vault-1.tar.gz", 3, 10);
+    store(
+        "vault-2.tar.gz", Arrays.copyOf(OpenableSnapshots.read("vault-1.15.3.snap"), 150), ago(1));
+
+    assertThat(restoreTest(3)).contains("may be a better match: vault-2.tar.gz");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void newerTierWithOtherNodesWarns(Storage chosen) throws Exception {
+    storage = chosen;
+    store("own.snap", 9, 1);
+    store("hourly/other.snap", dated(OpenableSnapshots.read("snapshot.snap"), ago(1)), ago(1));
+
+    assertThat(run(0, "verify").err())
+        .contains("hourly/other.snap has none of the nodes of own.snap");
+  }
+
+  @Test
+  void brokenCurrentVersionLinksToTheRecipe() throws Exception {
+    store("raft.snap", CURL_ERROR, ago(1));
+
+    assertThat(run(3, "verify").err()).contains("#download-the-versions-of-one-key");
+  }
+
+  @Test
+  void bystanderIsNoSnapshotToSearch() throws Exception {
+    store("daily/etc.age", ENCRYPTED, ago(5));
+    store("a.snap", 1, 10);
+
+    assertThat(OlderSnapshots.before(context(), open(), history() + "a.snap")).isEmpty();
+  }
+
   /** Checks which snapshot a restore test selects, and returns its messages. */
   private String selectStrictly(String expected) {
     String messages = restoreTest(1);
@@ -279,6 +327,10 @@ final class HistoryLayoutsIT extends HistoryFixture {
   }
 
   private SnapshotHistory open() throws Exception {
+    return SnapshotHistory.open(context());
+  }
+
+  private CommandContext context() throws Exception {
     PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
     CommandContext context =
         new CommandContext(
@@ -290,6 +342,6 @@ final class HistoryLayoutsIT extends HistoryFixture {
             InstantSource.system());
     new CommandLine(context.history()).parseArgs("--history", history());
     context.history().apply(context, List.of());
-    return SnapshotHistory.open(context);
+    return context;
   }
 }

@@ -86,7 +86,7 @@ final class TimelineTest {
   void snapshotOfConsulIsNotOneOfVault() throws IOException {
     try (InputStream consul = getClass().getResourceAsStream("/foreign/consul-1.7.3.snap")) {
       assertThat(FileStart.of(consul.readNBytes(OuterGzip.START_BYTES)))
-          .isEqualTo(new FileStart.Other("It is a Consul snapshot.", false));
+          .isEqualTo(new FileStart.Other("It is a Consul snapshot.", false, false));
     }
   }
 
