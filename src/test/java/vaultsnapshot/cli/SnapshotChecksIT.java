@@ -154,6 +154,25 @@ final class SnapshotChecksIT {
   }
 
   @Test
+  void loneSnapshotInAHistoryIsUntied() {
+    assertThat(
+            run("recover "
+                    + ALICE
+                    + " --overwrite --dry-run --snapshot "
+                    + store(Source.HISTORY, ofStaging))
+                .err())
+        .contains(UNTIED);
+  }
+
+  @Test
+  void warningShowsNoEmptyPlanForAMissingPath() {
+    Result absent = run("recover kv/gone --dry-run --snapshot " + withoutId);
+
+    assertThat(absent.err()).contains("has no cluster ID");
+    assertThat(absent.out()).doesNotContain("Plan:");
+  }
+
+  @Test
   void ordinaryRunsGetNoWarning() {
     for (String arguments :
         List.of(

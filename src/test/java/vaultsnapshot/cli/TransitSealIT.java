@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
@@ -64,6 +65,23 @@ final class TransitSealIT {
     new KvStore(old.admin(), "kv").write("other", SECRET);
 
     assertThat(succeed(cli(old, TRANSIT, "old").run("diff", snapshot)).out()).contains("kv/other");
+  }
+
+  @Test
+  void unreadableEarlierSnapshotMattersOnlyWithTwoKeys() throws IOException {
+    Map<String, String> bucket = Buckets.newBucket("prod");
+    Buckets.put(
+        bucket,
+        "prod/20260101T000000Z.snap",
+        Files.writeString(folder.resolve("junk"), "no archive"));
+    Buckets.put(bucket, "prod/20260102T000000Z.snap", Path.of(snapshot));
+    Map<String, String> all = new HashMap<>(TRANSIT);
+    all.putAll(bucket);
+
+    assertThat(succeed(cli(old, all, "old").run("verify", "--decrypt", "--json")).out())
+        .contains("Forgery\": true");
+    assertThat(succeed(cli(old, all, "old,new").run("verify", "--decrypt", "--json")).out())
+        .contains("Forgery\": false");
   }
 
   @Test

@@ -36,6 +36,7 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
@@ -124,7 +125,10 @@ public final class ApprovalPrompt {
             && plan.unchanged() == 0
             && !plan.skipped().isEmpty()
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
-            && plan.notices().isEmpty();
+
+            // Standard error has all warnings of the header but one.
+            && plan.notices().stream()
+                .allMatch(notice -> Notice.isInHeader(notice) && !notice.is(Notice.OTHER_CLUSTER));
     if (!foundNothing && (!inputs.options().json() || asks())) {
       List<Line> view = firstView();
       context.printPlan(view);

@@ -170,8 +170,8 @@ public final class DiffCommand implements Callable<Integer> {
       context.note("From: " + one.location());
       context.note("To:   " + other.location());
       try (TemporarySnapshot.Pair files = TemporarySnapshot.copyBoth(context, one, other)) {
-        TemporarySnapshot before = files.first();
-        TemporarySnapshot after = files.second();
+        TemporarySnapshot before = files.first().orderedAtSelection();
+        TemporarySnapshot after = files.second().orderedAtSelection();
         boolean backwards = before.read().takenAt().isAfter(after.read().takenAt());
         try (OpenSnapshot newer = gate.open(backwards ? before : after).data();
             OpenSnapshot older = gate.openOlder(backwards ? after : before, newer).data()) {
@@ -209,7 +209,7 @@ public final class DiffCommand implements Callable<Integer> {
       context.note("To:   the running cluster at " + address);
       try (OpenSnapshot current = LiveSnapshots.read(context, cluster, file, gate);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot older = gate.openOlder(fromFile, current).data()) {
+          OpenSnapshot older = gate.openOlder(fromFile.orderedAtSelection(), current).data()) {
         OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
         OpenSnapshot end = DamageWarning.checkCluster(context, current, start);
         SnapshotDiff diff = compare(start, end);

@@ -192,7 +192,7 @@ public final class OpenCommand implements Callable<Integer> {
       }
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
-          OpenSnapshot source = spareKey.open(context, file)) {
+          OpenSnapshot source = spareKey.open(context, file.orderedAtSelection())) {
         // Decrypt every storage record to find damage. The temporary server gets no leases and
         // reads few records, so a successful start proves little.
         RecordCheck records = RecordCheck.of(source);

@@ -28,6 +28,7 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.trust.HistoryNeighbors;
 import vaultsnapshot.recovery.trust.SnapshotChecks;
 import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
@@ -135,6 +136,17 @@ public final class TemporarySnapshot implements UntrustedSnapshot, AutoCloseable
   /** Marks a snapshot that a command reads on its way to another, so its time needs no check. */
   public TemporarySnapshot inPassing() {
     checks.postponeTime();
+    return this;
+  }
+
+  /**
+   * Leaves the check of a history's order to the selection by time. To find the place of a named
+   * file, the check would read every newer file's header.
+   */
+  public TemporarySnapshot orderedAtSelection() {
+    if (original.neighbors() instanceof HistoryNeighbors) {
+      checks.postponeTime();
+    }
     return this;
   }
 

@@ -17,10 +17,10 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
   /** A gateway that sends these has only stopped waiting. */
   private static final Set<Integer> TIMEOUTS = Set.of(408, 499);
 
-  /** The node reads the whole snapshot into a temporary file before it changes anything. */
-  private static final Pattern UNREADABLE =
+  /** Only an active node restores, and it reads the whole snapshot into a temporary file first. */
+  private static final Pattern BEFORE_ANY_CHANGE =
       Pattern.compile(
-          "failed to (read snapshot file|decompress snapshot|\\w+ temp snapshot|read request body)");
+          "local node not active|failed to (read snapshot file|decompress snapshot|\\w+ temp snapshot|read request body)");
 
   /** Volatile, because responses are read on another thread. */
   private volatile boolean isRefusal;
@@ -30,7 +30,7 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
     // Note the status first, because reading a gateway's own 403 throws.
     isRefusal = open.status() / 100 == 4 && !TIMEOUTS.contains(open.status());
     VaultResponse response = open.read();
-    if (response.hasErrors() && UNREADABLE.matcher(response.body()).find()) {
+    if (response.hasErrors() && BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
       isRefusal = true;
     }
     return response;

@@ -37,6 +37,11 @@ public record BucketNeighbors(
   }
 
   @Override
+  public boolean isInSeries() {
+    return true;
+  }
+
+  @Override
   public Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
     return DoubtfulTime.check(catalog.get(), name, version, raftIndex);
   }

@@ -33,16 +33,16 @@ final class ClusterCheck {
 
   /**
    * Returns whether nothing shows whose a snapshot is, and no other warning says so. Keys that a
-   * person has typed count as their choice of a cluster. In a bucket, the seal key's check speaks.
+   * person has typed count as their choice of a cluster. A series has the check of its seal key.
    */
-  static boolean isUntied(CheckedSnapshot snapshot) {
+  static boolean isUntied(CheckedSnapshot snapshot) throws InterruptedException {
     SnapshotChecks checks = snapshot.checks();
     return !snapshot.data().sealKeys().ofRootKey().hasEnteredKeys()
         && checks.resultOf(Check.CHECKSUMS) != Result.SPARE_KEY_USED
-        && checks.neighbors().place() != Neighbors.Place.BUCKET
         && checks.resultOf(Check.CLUSTER_ID).status() != Result.Status.FAILED
         && Set.of(Result.NOT_RUN, Result.UNRELATED_KEYS)
-            .contains(checks.resultOf(Check.CLUSTER_KEYS));
+            .contains(checks.resultOf(Check.CLUSTER_KEYS))
+        && !checks.neighbors().isInSeries();
   }
 
   static Finding ofKeys(Provenance provenance) {

@@ -43,6 +43,16 @@ public record HistoryNeighbors(
   }
 
   @Override
+  public boolean isInSeries() throws InterruptedException {
+    try {
+      return address.isInS3() && !choose().isEmpty();
+    } catch (IOException unlisted) {
+      // Without a listing, the snapshot is like a single file.
+      return false;
+    }
+  }
+
+  @Override
   public Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
     OptionalInt position = positionInHistory.run();
     return position.isPresent()

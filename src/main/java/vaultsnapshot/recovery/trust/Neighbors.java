@@ -23,6 +23,11 @@ public interface Neighbors {
     return List.of();
   }
 
+  /** Returns whether the snapshot is one of our backups, or follows another snapshot in S3. */
+  default boolean isInSeries() throws InterruptedException {
+    return false;
+  }
+
   /** Compares the Raft index in the snapshot's archive with those of earlier snapshots. */
   default Finding compareRaftIndex(long raftIndex) throws IOException, InterruptedException {
     return Finding.NOT_RUN;

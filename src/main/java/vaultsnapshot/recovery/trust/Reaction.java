@@ -44,7 +44,8 @@ public enum Reaction {
       case SEAL_KEY_UNAVAILABLE, SPARE_KEY_USED -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
       case OTHER_KMS_KEY -> new Row(WARN, WARN, ASK, ASK, GO_ON, ASK);
-      case OTHER_TRANSIT_KEY -> new Row(WARN, WARN, WARN, WARN, GO_ON, WARN);
+      case OTHER_TRANSIT_KEY, TRANSIT_WITNESS_UNREADABLE ->
+          new Row(WARN, WARN, WARN, WARN, GO_ON, WARN);
       case WITNESS_UNREADABLE -> new Row(WARN, WARN, ASK, ASK, GO_ON, WARN);
       case WITNESS_DENIED -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, WARN);
       case NO_WITNESS, LISTING_DENIED -> new Row(GO_ON, WARN, WARN, WARN, GO_ON, WARN);

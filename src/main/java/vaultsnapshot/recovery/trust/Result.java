@@ -13,6 +13,7 @@ public enum Result {
   SAME_SEAL_KEY(Status.PASSED),
   OTHER_KMS_KEY(Status.FAILED),
   OTHER_TRANSIT_KEY(Status.FAILED),
+  TRANSIT_WITNESS_UNREADABLE(Status.NOT_CHECKED),
   NO_WITNESS(Status.NOT_CHECKED),
   /** A forger could have caused this, so it doesn't count as a match. */
   WITNESS_UNREADABLE(Status.NOT_CHECKED),

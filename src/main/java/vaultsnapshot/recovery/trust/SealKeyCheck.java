@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -24,33 +23,43 @@ record SealKeyCheck(Seal seal, Neighbors neighbors, SealServices services) {
     if (seal.choosesItsKey()) {
       return compareKmsKey();
     }
-    Optional<String> transitKey = services.transitKeyOf(seal);
+    Optional<String> transitKey = transitKeyOf(seal);
     return transitKey.isPresent() ? compareTransitKey(transitKey.get()) : Finding.NOT_RUN;
   }
 
-  /** The user has chosen these keys, so only a witness with another one of them is a finding. */
+  /** The user has chosen these keys, so a missing witness or permission is no reason for doubt. */
   private Finding compareTransitKey(String key) throws InterruptedException {
+    List<Neighbors.Witness> witnesses;
+    try {
+      witnesses = neighbors.witnesses();
+    } catch (IOException unlisted) {
+      return Finding.NOT_RUN;
+    }
     Finding finding = Finding.NOT_RUN;
-    for (Neighbors.Witness witness : ifReadable(neighbors::witnesses).orElse(List.of())) {
-      Optional<String> other = ifReadable(witness.seal()).flatMap(services::transitKeyOf);
-      if (other.isPresent() && !other.get().equals(key)) {
-        return new Finding(
-            Result.OTHER_TRANSIT_KEY,
-            differs("transit key " + key, witness, "transit key " + other.get()));
-      }
-      if (other.isPresent() && !isInDirectory()) {
-        finding = new Finding(Result.SAME_SEAL_KEY);
+    for (Neighbors.Witness witness : witnesses) {
+      try {
+        Optional<String> other = transitKeyOf(witness.seal().run());
+        if (other.isPresent() && !other.get().equals(key)) {
+          return new Finding(Result.OTHER_TRANSIT_KEY, differs(key, witness, other.get()));
+        }
+        if (other.isPresent() && !isInDirectory() && finding.result() == Result.NOT_RUN) {
+          finding = new Finding(Result.SAME_SEAL_KEY);
+        }
+      } catch (IOException unreadable) {
+        if (!isDenied(unreadable)) {
+          finding =
+              new Finding(
+                  Result.TRANSIT_WITNESS_UNREADABLE,
+                  Notice.SEAL_KEY_NOT_COMPARED.note(
+                      key, witness.name(), Failures.message(unreadable)));
+        }
       }
     }
     return finding;
   }
 
-  private static <T> Optional<T> ifReadable(Task<T> read) throws InterruptedException {
-    try {
-      return Optional.of(read.run());
-    } catch (IOException unreadable) {
-      return Optional.empty();
-    }
+  private Optional<String> transitKeyOf(Seal any) {
+    return services.transitKeyOf(any).map("transit key "::concat);
   }
 
   private Finding compareKmsKey() throws InterruptedException {

@@ -299,6 +299,16 @@ final class HistoryLayoutsIT extends HistoryFixture {
   }
 
   @Test
+  void diffOfNamedFilesReadsNoOthers() throws Exception {
+    store("a.snap", dated(OpenableSnapshots.read("snapshot.snap"), ago(6)), ago(6));
+    store("newer.snap", 1, 10);
+
+    runPlain(0, OpenableSnapshots.shares(), "diff", "a.snap", "a.snap", "--history", history());
+
+    assertThat(bucket.requests("GET .*newer.snap .*")).isEmpty();
+  }
+
+  @Test
   void brokenCurrentVersionLinksToTheRecipe() throws Exception {
     store("raft.snap", CURL_ERROR, ago(1));
 

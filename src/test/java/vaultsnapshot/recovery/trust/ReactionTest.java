@@ -11,11 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.HelpTest;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.support.servers.InstalledTools;
 
@@ -41,7 +44,8 @@ final class ReactionTest {
         .as("SECURITY.md needs a row")
         .isTrue();
     String promised =
-        row.map(cells -> cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].strip()).orElse("go on");
+        row.map(cells -> cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].replace("¹", "").strip())
+            .orElse("go on");
     User user = new User();
     Reactions reactions = new Reactions(use, user);
     SnapshotChecks checks =
@@ -56,6 +60,17 @@ final class ReactionTest {
     assertThat(Reaction.of(use, result).name().replace('_', ' ')).isEqualToIgnoringCase(promised);
     assertThat(user.seen).isEqualTo(promised.replace("copy or move", "go on"));
     assertThat(reactions.warningsAbout(checks).isEmpty()).isEqualTo(promised.equals("go on"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void footnoteMarksWhatAPauseRefuses(Provenance.Proof proof) throws IOException {
+    for (boolean hasClusterId : List.of(true, false)) {
+      Provenance keys = new Provenance(proof, /* isAuthentic= */ true, hasClusterId);
+      String row = lineWith("<!-- " + ClusterCheck.ofKeys(keys).result() + " -->").orElse("");
+
+      assertThat(row.contains("¹")).isNotEqualTo(keys.allowsPause());
+    }
   }
 
   @Test

@@ -245,7 +245,7 @@ public final class Restore {
           "The snapshot may have been restored despite the error, because a proxy can upload it twice, and %s. Repeat the restore only if the cluster doesn't have the snapshot's data"
               .formatted(
                   isRead
-                      ? "your token is no longer valid, or its cubbyhole was replaced"
+                      ? "your token is no longer valid, or its cubbyhole was replaced. If the token has expired, log in again"
                       : "no active node has confirmed that it still has the old data"));
     }
   }

@@ -70,6 +70,7 @@ final class RestoreTest {
     "503, Vault is sealed, UNCHANGED",
     "500, failed to read snapshot file: unexpected EOF, UNCHANGED",
     "500, failed to create temp snapshot file, UNCHANGED",
+    "500, local node not active but active cluster node not found, UNCHANGED",
     "408, timeout, UNCLEAR",
     "499, '', UNCLEAR",
     "500, failed to get the response, UNCLEAR",
