@@ -103,10 +103,16 @@ public record PlanExecution(
    * Checks and describes the running cluster. Fails early, before the user enters any unseal key,
    * if the cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused
    * it.
+   *
+   * @param revertsRun whether the command is from a revert.txt. Up to version 0.11, those override
+   *     only VAULT_NAMESPACE
    */
-  public PlanReport.Cluster checkCluster() throws IOException, InterruptedException {
+  public PlanReport.Cluster checkCluster(boolean revertsRun)
+      throws IOException, InterruptedException {
     PlanReport.Cluster cluster = access.describe();
-    if (VaultVariables.hasTwoNamespaces(context().environment()) && access.api().isOpenBao()) {
+    if (!revertsRun
+        && VaultVariables.hasTwoNamespaces(context().environment())
+        && access.api().isOpenBao()) {
       throw new InvalidInputException(
           "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
     }

@@ -171,7 +171,7 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean recover(RecoverArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
     ClusterAccess access = execution.access();
-    PlanReport.Cluster cluster = execution.checkCluster();
+    PlanReport.Cluster cluster = execution.checkCluster(/* revertsRun= */ false);
     RecoveryRequest request = arguments.toRequest(access.api());
     new TokenCheck(access).forRecovery(request);
     if (request.choice().liveVersion().isPresent()) {

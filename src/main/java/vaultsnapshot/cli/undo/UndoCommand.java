@@ -190,7 +190,7 @@ public final class UndoCommand implements Callable<Integer> {
    */
   private RunResult pickAndUndo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
-    execution.checkCluster();
+    execution.checkCluster(arguments.revertsRun().orElse(false));
     checkToken(execution);
     try (SnapshotHistory history = SnapshotHistory.open(execution.context())) {
       IncidentPicker picker =
@@ -229,7 +229,7 @@ public final class UndoCommand implements Callable<Integer> {
                 : null) {
       UndoTimes times =
           UndoTimes.of(context, period.from(), first, period.to(), Optional.ofNullable(second));
-      PlanReport.Cluster cluster = execution.checkCluster();
+      PlanReport.Cluster cluster = execution.checkCluster(arguments.revertsRun().orElse(false));
       checkToken(execution);
       context.note(TextKind.SOURCE, "From: " + first.location());
       // Print the end of the period, unless the end time lies after the selected snapshot.

@@ -33,6 +33,7 @@ import vaultsnapshot.core.text.Printable;
 public final class Pem {
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
+  private static final Pattern END = Pattern.compile("-----END CERTIFICATE-----");
   private static final String DAMAGED =
       "contains a damaged certificate. Copy the whole PEM file again";
 
@@ -52,7 +53,7 @@ public final class Pem {
    * about the setting named {@code subject}, and returns an empty list.
    */
   public static List<X509Certificate> certificates(String subject, String pem, Problems problems) {
-    Bundle chain = caBundle(subject, pem, problems);
+    Bundle chain = parse(subject, pem, problems);
     if (chain.skipped().isEmpty()) {
       return chain.certificates();
     }
@@ -65,6 +66,20 @@ public final class Pem {
    * without a subject. Adds a problem if none remains, because no CAs would mean the public ones.
    */
   public static Bundle caBundle(String subject, String pem, Problems problems) {
+    Bundle bundle = parse(subject, pem, problems);
+    if (bundle.certificates().isEmpty()) {
+      return bundle;
+    }
+    Stream<String> withoutBegin =
+        END.matcher(plainText(pem))
+            .results()
+            .skip((long) bundle.certificates().size() + bundle.skipped().size())
+            .map(_ -> "a certificate without its BEGIN line in " + subject);
+    return new Bundle(
+        bundle.certificates(), Stream.concat(bundle.skipped().stream(), withoutBegin).toList());
+  }
+
+  private static Bundle parse(String subject, String pem, Problems problems) {
     List<byte[]> blocks;
     try {
       blocks = blocks("CERTIFICATE", pem);

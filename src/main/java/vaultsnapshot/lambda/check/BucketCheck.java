@@ -239,14 +239,14 @@ public record BucketCheck(Bucket bucket) {
         unproven.values().stream().filter(denial -> !absent.contains(denial)).toList();
     List<String> sentences = new ArrayList<>();
     if (!absent.isEmpty()) {
-      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + "." + APPLY);
+      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + ".");
     }
     if (!unconfirmed.isEmpty()) {
       sentences.add(
-          "This check can't confirm that the bucket policy denies %s. The statement has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does. Name the exempt principals, and use only the conditions in docs/setup/existing-bucket.md."
+          "This check can't confirm that the bucket policy denies %s. The statement is missing, has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does."
               .formatted(String.join(" or ", unconfirmed)));
     }
-    return new Assessment(WARNING, String.join(" ", sentences), unproven.keySet());
+    return new Assessment(WARNING, String.join(" ", sentences) + APPLY, unproven.keySet());
   }
 
   /** Returns the text of each denial that the policy lacks, by its fact. */

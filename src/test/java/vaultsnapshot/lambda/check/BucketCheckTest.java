@@ -255,7 +255,7 @@ final class BucketCheckTest {
     policy = policy.replace(ADMIN, "arn:aws:iam::123456789012:" + name);
     assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
     assertThat(check("bucket: policy").finding())
-        .contains("can't confirm")
+        .contains("can't confirm", "is missing", "current template")
         .doesNotContain("doesn't deny");
   }
 

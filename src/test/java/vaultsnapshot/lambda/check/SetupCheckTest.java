@@ -96,8 +96,13 @@ final class SetupCheckTest {
   void eachSkippedCaIsNamedByTheCheckAndByBackups() throws Exception {
     String ca = SharedCertificates.CA.pem();
     String lostALine = ca.replaceFirst("(?m)^[\\w+/]{64}\\R", "");
-    backup.secret().addProperty("ca_cert", ca + lostALine.repeat(2));
-    String[] names = {"certificate 2 of 3", "certificate 3 of 3", "ca_cert"};
+    backup
+        .secret()
+        .addProperty(
+            "ca_cert", ca + lostALine.repeat(2) + ca.replace("-----BEGIN CERTIFICATE-----", ""));
+    String[] names = {
+      "certificate 2 of 3", "certificate 3 of 3", "without its BEGIN line", "ca_cert"
+    };
 
     SetupReport checks = check();
     vault.serveSnapshot(SyntheticSnapshot.small(100));

@@ -163,7 +163,8 @@ public record SavedPlan(
     if (!cluster.namespace().equals(actual.namespace())) {
       throw invalid(
           "the plan is for another namespace. Set VAULT_NAMESPACE="
-              + SafeText.word(cluster.namespace()));
+              + SafeText.word(cluster.namespace())
+              + ", and BAO_NAMESPACE too if you use it");
     }
   }
 

@@ -30,6 +30,7 @@ import vaultsnapshot.cli.recover.FaultyConnection;
 import vaultsnapshot.cli.recover.FaultyConnection.Fault;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.OperatorSteps;
+import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
@@ -143,7 +144,8 @@ final class FailedWritesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"recover", "undo"})
-  void twoNamespacesStopWritesOnlyOnOpenBao(String command) {
+  void twoNamespacesStopWritesOnlyOnOpenBao(String command, @TempDir Path directory)
+      throws IOException {
     boolean isOpenBao = Product.chosen() == Product.OPENBAO;
     String path = (isOpenBao ? name + "/" : "") + policy;
     if (isOpenBao) {
@@ -162,6 +164,13 @@ final class FailedWritesIT {
         .contains("VAULT_NAMESPACE and BAO_NAMESPACE");
     assertThat(vault.has(path)).isEqualTo(!isOpenBao);
     vault.delete(path);
+    Path written =
+        Files.writeString(directory.resolve("paths"), policy + RevertSelection.MARK + "\n");
+    assertThat(
+            new TestCommandLine(variables)
+                .run(vault.keys(), "undo", snapshot, "--paths", written.toString(), "--dry-run"))
+        .as("a command from revert.txt")
+        .isZero();
     variables.put("BAO_NAMESPACE", isOpenBao ? name + "/" : "root");
     Result second = run(new TestCommandLine(variables), command, snapshot, policy);
     assertThat(OperatedCluster.output(second, 0)).doesNotContain("and BAO_NAMESPACE");
