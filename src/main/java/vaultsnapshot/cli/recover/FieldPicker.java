@@ -66,7 +66,12 @@ record FieldPicker(CommandContext context, List<FieldDiff> edits) {
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */
   static List<String> namesIn(String answer, List<String> offered) {
-    return PathList.words(answer).stream()
+    List<String> words = PathList.words(answer);
+    if (offered.containsAll(words)) {
+      return words;
+    }
+    // A plan lists quoted names with commas.
+    return PathList.words(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
         .flatMap(word ->
             offered.contains(word)
                 ? Stream.of(word)

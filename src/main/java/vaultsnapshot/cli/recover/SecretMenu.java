@@ -12,6 +12,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -58,12 +59,23 @@ final class SecretMenu implements OtherPlans {
     if (skipsVersions) {
       hints.add(
           Hint.ofPlan(
-              "One of those writes may be good. Type v to see what each changed, and choose a version."));
+              "A later version may be good. Type v to see what each changed, and choose a version."));
+    }
+    if (offersFields
+        && !request.choice().isMade()
+        && has(change, FieldDiff.Edit.ADD)
+        && has(change, FieldDiff.Edit.CHANGE)) {
+      hints.add(Hint.ofPlan("To recover only the missing fields, type f."));
     }
     if (offersFields && !request.choice().isMade() && LaterEdits.changesLabels(change)) {
       hints.add(Hint.ofPlan("To keep the current custom_metadata, type f and choose the fields."));
     }
     return hints;
+  }
+
+  private static boolean has(PlannedChange change, FieldDiff.Edit edit) {
+    return change.fields().stream()
+        .anyMatch(field -> field instanceof FieldDiff.Sensitive value && value.edit() == edit);
   }
 
   /** Asks whether to search older snapshots. Choosing a version instead counts as no. */

@@ -168,7 +168,7 @@ final class VersionPicker {
       marks.add(RecordJson.label(entry.version().state()));
     }
     if (entry.stored().filter(KvVersion::isCurrent).isPresent()) {
-      marks.add("current in the snapshot");
+      marks.add(entry.isCurrent() ? "in the snapshot" : "current in the snapshot");
     } else if (entry.hasDataInSnapshot() && !entry.isReadableInCluster()) {
       marks.add("in the snapshot");
     }

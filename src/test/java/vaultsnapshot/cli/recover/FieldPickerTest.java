@@ -36,5 +36,6 @@ final class FieldPickerTest {
   void commasSeparateNamesToo() {
     assertThat(FieldPicker.namesIn("a, b,c", List.of("a", "b", "c")))
         .containsExactly("a", "b", "c");
+    assertThat(FieldPicker.namesIn("'a b', c", List.of("a b", "c"))).containsExactly("a b", "c");
   }
 }

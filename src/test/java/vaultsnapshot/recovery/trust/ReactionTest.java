@@ -44,7 +44,11 @@ final class ReactionTest {
         .as("SECURITY.md needs a row")
         .isTrue();
     String promised =
-        row.map(cells -> cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].replace("¹", "").strip())
+        row.map(cells ->
+                cells
+                    .split("\\|", -1)[COLUMNS.indexOf(use) + 2]
+                    .replace(", or refuse¹", "")
+                    .strip())
             .orElse("go on");
     User user = new User();
     Reactions reactions = new Reactions(use, user);

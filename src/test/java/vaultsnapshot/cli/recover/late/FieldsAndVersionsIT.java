@@ -116,7 +116,8 @@ final class FieldsAndVersionsIT {
     assertThat(recover(0, "dropped0" + BEFORE, "f", "VALUE-typo", "username, host", "y"))
         .containsPattern("host +missing")
         .containsPattern("password +has another value");
-    recover(0, "dropped1", KEYS, "y", "f", "host username", "y");
+    assertThat(recover(0, "dropped1", KEYS, "y", "f", "host username", "y"))
+        .contains("only the missing fields, type f");
     recover(0, "dropped2 --field host --field username" + BEFORE, "y");
     assertThat(recover(0, "dropped3 --field host --field username", KEYS, "y", "y"))
         .contains("lacks host, username");
