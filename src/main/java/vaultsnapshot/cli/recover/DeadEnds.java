@@ -1,13 +1,13 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.text.Times;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
@@ -31,11 +31,14 @@ final class DeadEnds {
         return;
       }
       SecretInCluster live = secret.live().orElseThrow();
+      List<KvVersion> versions = live.versions();
       Optional<KvVersion> previous =
-          live.versions().stream()
+          versions.stream()
               .filter(version -> version.isReadable() && !version.isCurrent())
               .findFirst();
-      if (previous.isEmpty()) {
+      // After a deletion, the deleted version is the wanted one, and the previous one is retired.
+      if (previous.isEmpty()
+          || versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
       String advice =
@@ -52,28 +55,28 @@ final class DeadEnds {
     }
   }
 
-  /**
-   * Reports that a search skipped all of its snapshots.
-   *
-   * @param foreign the location of the newest one that has other keys or another cluster ID
-   */
-  static void reportUnsearched(
-      SnapshotRecovery recovery, RecoveryRequest request, Optional<String> foreign) {
-    CommandContext context = recovery.context();
-    context.fail(
-        "The search failed, because it skipped all older snapshots. %s was changed."
-            .formatted(
-                recovery.execution().runRecord().hasSentWrites() ? "Nothing else" : "Nothing"));
-    if (foreign.isPresent()) {
-      String remedy =
-          SuggestedRecover.of(RecoverArguments.of(request), foreign.get(), Set.of())
-              .again()
-              .flatMap(recovery.access().commands()::render)
-              .map("run:"::concat)
-              .orElse("add --snapshot " + SafeText.word(foreign.get()));
-      context.note(
-          "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, "
-              + remedy);
-    }
+  /** Reports that a search skipped all of its snapshots. */
+  static void reportUnsearched(SnapshotRecovery recovery) {
+    recovery
+        .context()
+        .fail(
+            "The search failed, because it skipped all older snapshots. %s was changed."
+                .formatted(
+                    recovery.execution().runRecord().hasSentWrites() ? "Nothing else" : "Nothing"));
+  }
+
+  /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
+  static void suggestSkipped(SnapshotRecovery recovery, RecoveryRequest request, String location) {
+    String remedy =
+        SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
+            .again()
+            .flatMap(recovery.access().commands()::render)
+            .map("run:"::concat)
+            .orElse("add --snapshot " + SafeText.word(location));
+    recovery
+        .context()
+        .note(
+            "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, "
+                + remedy);
   }
 }

@@ -98,8 +98,12 @@ final class SecretMenu implements OtherPlans {
 
   private int countVersions() throws IOException, InterruptedException {
     try {
-      return secret.isEmpty() || execution.backupCheck().mayRunOutOfUses()
-          ? 0
+      if (secret.isEmpty()) {
+        return 0;
+      }
+      // Counting the snapshot's versions costs no use of the token.
+      return execution.backupCheck().mayRunOutOfUses()
+          ? secret.get().countStoredVersions()
           : secret.get().history().newestFirst().size();
     } catch (ExplainedException unreadable) {
       // The search works without this choice.

@@ -84,7 +84,13 @@ final class SingleSecret {
   /** Returns how that whole value differs from the current one. */
   List<FieldDiff> editsFor(RecoveryRequest request) throws IOException, InterruptedException {
     SecretInCluster secret = live().orElseThrow(SingleSecret::changed);
-    return secret.edits(secret.readCurrent().orElseThrow(SingleSecret::changed), valueFor(request));
+    return secret.edits(
+        secret
+            .readCurrent()
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "The current value is deleted or unreadable, so its other fields can't be kept. Undelete it first, or recover the whole secret.")),
+        valueFor(request));
   }
 
   private static ExplainedException changed() {

@@ -356,9 +356,13 @@ final class SnapshotWalk implements AutoCloseable {
       showPostponed();
       boolean hasFailed = pass.hasSkippedAll() && search.reason() != Reason.DECLINED;
       if (hasFailed) {
-        DeadEnds.reportUnsearched(recovery, narrowed, pass.newestForeign());
+        DeadEnds.reportUnsearched(recovery);
       } else {
         texts.notFound(search, pass.extent());
+      }
+      if (search.reason() != Reason.DECLINED) {
+        pass.newestForeign()
+            .ifPresent(skipped -> DeadEnds.suggestSkipped(recovery, narrowed, skipped));
       }
       foundNothing = true;
       Optional<Entry> omitted = candidates.firstOmitted();

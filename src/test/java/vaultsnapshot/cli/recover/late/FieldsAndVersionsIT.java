@@ -6,7 +6,9 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -19,6 +21,8 @@ import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoSetup;
 
 /** Repairs secrets with both good and bad edits, before and after the next backup. */
 @Tag("both-products")
@@ -46,7 +50,7 @@ final class FieldsAndVersionsIT {
     put("searched", "{'a':'2','b':'2'}");
     cluster.backUpUntil(3);
     put("searched", "{'a':'2','b':'3'}");
-    List<String> dropped = names("dropped", 9);
+    List<String> dropped = names("dropped", 10);
     List<String> stale = names("stale", 2);
     List<String> rotated = names("rotated", 5);
     Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked"))
@@ -60,7 +64,7 @@ final class FieldsAndVersionsIT {
     dropped.forEach(name -> put(name, ONLY_PASSWORD));
     stale.forEach(
         name -> put(name, OLD.replace("old", "stale"), withPort(OLD.replace("old", "stale"))));
-    Stream.concat(rotated.stream(), names("created", 4).stream())
+    Stream.concat(rotated.stream(), names("created", 5).stream())
         .forEach(name -> put(name, ROTATED, "{'password':'VALUE-bad'}"));
     put("searched", "{'a':'3','b':'4'}");
     put("labelled", ONLY_PASSWORD);
@@ -156,6 +160,42 @@ final class FieldsAndVersionsIT {
     paste(recover(0, "created3", KEYS, "y"), "y");
 
     names("created", 4).forEach(name -> assertReads(name, ROTATED));
+  }
+
+  @Test
+  void deletedSecretGetsNoAdviceToUseARetiredVersion() {
+    put("deleted", OLD, ROTATED);
+    vault.delete("secret/data/deleted");
+
+    assertThat(recover(3, "deleted", KEYS, "n")).doesNotContain("--live-version");
+  }
+
+  @Test
+  void fieldsOfADeletedValueAreRefused() {
+    vault.delete("secret/data/dropped9");
+
+    assertThat(recover(3, "dropped9" + BEFORE, "f", "q")).contains("The current value is deleted");
+  }
+
+  @Test
+  void tokenWithoutTheDefaultPolicyCanChooseAVersion() {
+    new BaoSetup(vault.admin())
+        .policy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
+    JsonObject request = Json.of("policies", List.of("secrets"), "no_default_policy", true);
+    Map<String, String> variables = new HashMap<>(cluster.variables());
+    variables.put(
+        "VAULT_TOKEN",
+        vault.admin().post("auth/token/create", request).auth().get("client_token").getAsString());
+
+    output(
+        vault.run(
+            TestCommandLine.compact(variables),
+            List.of("v", "1", "y"),
+            "recover",
+            "secret/created4"),
+        0);
+
+    assertReads("created4", ROTATED);
   }
 
   @Test
@@ -260,6 +300,11 @@ final class FieldsAndVersionsIT {
 
       fresh.delete("secret/metadata/new");
       output(fresh.run(cli, List.of("o", "y"), command), 0);
+
+      // After one more backup, the search no longer skips everything.
+      fresh.admin().snapshot(history.resolve("d.snap"));
+      assertThat(output(fresh.run(cli, List.of("y"), command), 0))
+          .contains("a skipped snapshot may have your data");
     }
   }
 }
