@@ -33,7 +33,6 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
 
 /** Colleagues write secrets before and after an incident, between the same two backups. */
@@ -164,12 +163,12 @@ final class ColleaguesIT {
   @Test
   void manualGetsOneFieldBack() throws IOException, InterruptedException {
     String page =
-        Files.readString(InstalledTools.projectFolder().resolve("docs/recover/recover.md"));
+        Files.readString(
+            InstalledTools.projectFolder().resolve("docs/recover/fields-and-versions.md"));
     String commands =
-        page.replaceFirst("(?s).*### One field.*?```sh\n(.*?)```.*", "$1")
+        page.replaceFirst("(?s).*## Fields.*?```sh\n(.*?)```.*", "$1")
             .replace("./vault-snapshot", CommandLineProcess.inShell(LocalAws.shared()) + " < keys")
-            .replace("| vault ", "| " + Product.chosen().program().toAbsolutePath() + " ")
-            .replace("--snapshot 2h", "--snapshot " + start);
+            .replace("--snapshot 2h", "--yes --snapshot " + start);
     Files.write(vault.file("keys"), vault.keys());
     Map<String, String> environment = new HashMap<>(variables);
     environment.put("PATH", System.getenv("PATH"));
