@@ -73,7 +73,7 @@ public record HistoryNeighbors(
     HistoryFile checked = timeline.get(position.getAsInt()).orElseThrow();
     return address.isInS3()
         ? storedEarlier(checked, position.getAsInt())
-        : neighbors(position.getAsInt());
+        : neighbors(checked, position.getAsInt());
   }
 
   /** Goes by S3's times, because a forger can choose the time in an archive. */
@@ -101,6 +101,7 @@ public record HistoryNeighbors(
         timeline.known().stream()
             .filter(file -> file.problem().isEmpty() && !file.storedAt().isAfter(limit))
             .filter(file -> !file.equals(checked) && !file.isCopyOf(checked))
+            .filter(file -> mayWitness(file, checked))
             .toList();
     return earlier.stream()
         .max(Comparator.comparing(HistoryFile::storedAt).thenComparing(HistoryFile::time))
@@ -110,20 +111,26 @@ public record HistoryNeighbors(
                 .min(HistoryFile.NEWEST_FIRST));
   }
 
-  private List<HistoryFile> neighbors(int position) throws IOException, InterruptedException {
+  private List<HistoryFile> neighbors(HistoryFile checked, int position)
+      throws IOException, InterruptedException {
     List<HistoryFile> neighbors = new ArrayList<>();
     for (int step : List.of(1, -1)) {
       for (int other = position + step;
           other >= 0 && timeline.get(other).isPresent();
           other += step) {
         HistoryFile file = timeline.get(other).orElseThrow();
-        if (file.isSelectable()) {
+        if (file.isSelectable() && mayWitness(file, checked)) {
           neighbors.add(file);
           break;
         }
       }
     }
     return neighbors;
+  }
+
+  /** A tier's truncated copy or long-retired key must not stop a run that needs nothing from it. */
+  private static boolean mayWitness(HistoryFile file, HistoryFile checked) {
+    return checked.isSecondary() || !file.isSecondary();
   }
 
   private Seal readSeal(HistoryFile witness) throws IOException, InterruptedException {

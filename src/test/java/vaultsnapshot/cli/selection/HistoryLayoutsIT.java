@@ -148,6 +148,20 @@ final class HistoryLayoutsIT extends HistoryFixture {
     assertThat(run(2, "verify", "node.snap").err()).contains("several files");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void tiersCastNoDoubtOnTheKeyOfASnapshotOutsideThem(Storage chosen) throws Exception {
+    storage = chosen;
+
+    store("monthly/a.snap", 90, 10);
+    store("daily/b.snap", 5, 20);
+    store("latest.snap", 1, 30);
+
+    SnapshotHistory files = open();
+    assertThat(files.select(files.get(0).orElseThrow()).neighbors().witnesses()).isEmpty();
+    assertThat(files.select(files.get(1).orElseThrow()).neighbors().witnesses()).isNotEmpty();
+  }
+
   @Test
   void ownCopyDoesNotConfirmASealKey() throws Exception {
     byte[] own = dated(OpenableSnapshots.read("awskms.snap"), ago(5));
