@@ -165,7 +165,7 @@ final class FailedWritesIT {
     assertThat(vault.has(path)).isEqualTo(!isOpenBao);
     vault.delete(path);
     Path written =
-        Files.writeString(directory.resolve("paths"), policy + RevertSelection.MARK + "\n");
+        Files.writeString(directory.resolve("paths"), "~ " + policy + RevertSelection.MARK + "\n");
     assertThat(
             new TestCommandLine(variables)
                 .run(vault.keys(), "undo", snapshot, "--paths", written.toString(), "--dry-run"))
