@@ -64,10 +64,15 @@ public final class Timeline implements AutoCloseable {
 
   /** Prepares a timeline, which takes ownership of the folder. Reads nothing yet. */
   public Timeline(HistoryAddress address, SnapshotFolder folder, Progress progress) {
+    this(address, folder, progress, new FileProbes(folder));
+  }
+
+  private Timeline(
+      HistoryAddress address, SnapshotFolder folder, Progress progress, FileProbes probes) {
     this.address = address;
     this.folder = folder;
     this.progress = progress;
-    probes = new FileProbes(folder);
+    this.probes = probes;
     companions = new Companions(listed, probes);
   }
 
@@ -162,6 +167,16 @@ public final class Timeline implements AutoCloseable {
         .readSoFar()
         .filter(file -> file.isSelectable() && !file.isSecondary() && !file.time().isAfter(until))
         .min(HistoryFile.NEWEST_FIRST);
+  }
+
+  /** Returns a view without the secondary folders. It shares this folder, so don't close it. */
+  public Timeline primary() throws IOException, InterruptedException {
+    list();
+    Timeline view = new Timeline(address, folder, (_, _) -> {}, probes);
+    view.listed = listed.stream().filter(file -> !Subfolders.isSecondary(file.name())).toList();
+    view.companions = companions;
+    view.isListed = true;
+    return view.listed.size() == listed.size() ? this : view;
   }
 
   /** Returns the names of all files, including unrelated ones. */

@@ -71,9 +71,18 @@ public record HistoryNeighbors(
       return List.of();
     }
     HistoryFile checked = timeline.get(position.getAsInt()).orElseThrow();
-    return address.isInS3()
-        ? storedEarlier(checked, position.getAsInt())
-        : neighbors(checked, position.getAsInt());
+    if (checked.isSecondary()) {
+      return chooseAt(checked, position.getAsInt());
+    }
+    // A tier must neither stop nor slow down a run that needs nothing from it.
+    Timeline primary = timeline.primary();
+    return new HistoryNeighbors(address, primary, positionInHistory, archives)
+        .chooseAt(checked, primary.positionWithCopies(checked::equals).orElseThrow());
+  }
+
+  private List<HistoryFile> chooseAt(HistoryFile checked, int position)
+      throws IOException, InterruptedException {
+    return address.isInS3() ? storedEarlier(checked, position) : neighbors(position);
   }
 
   /** Goes by S3's times, because a forger can choose the time in an archive. */
@@ -101,7 +110,6 @@ public record HistoryNeighbors(
         timeline.known().stream()
             .filter(file -> file.problem().isEmpty() && !file.storedAt().isAfter(limit))
             .filter(file -> !file.equals(checked) && !file.isCopyOf(checked))
-            .filter(file -> mayWitness(file, checked))
             .toList();
     return earlier.stream()
         .max(Comparator.comparing(HistoryFile::storedAt).thenComparing(HistoryFile::time))
@@ -111,26 +119,20 @@ public record HistoryNeighbors(
                 .min(HistoryFile.NEWEST_FIRST));
   }
 
-  private List<HistoryFile> neighbors(HistoryFile checked, int position)
-      throws IOException, InterruptedException {
+  private List<HistoryFile> neighbors(int position) throws IOException, InterruptedException {
     List<HistoryFile> neighbors = new ArrayList<>();
     for (int step : List.of(1, -1)) {
       for (int other = position + step;
           other >= 0 && timeline.get(other).isPresent();
           other += step) {
         HistoryFile file = timeline.get(other).orElseThrow();
-        if (file.isSelectable() && mayWitness(file, checked)) {
+        if (file.isSelectable()) {
           neighbors.add(file);
           break;
         }
       }
     }
     return neighbors;
-  }
-
-  /** A tier's truncated copy or long-retired key must not stop a run that needs nothing from it. */
-  private static boolean mayWitness(HistoryFile file, HistoryFile checked) {
-    return checked.isSecondary() || !file.isSecondary();
   }
 
   private Seal readSeal(HistoryFile witness) throws IOException, InterruptedException {

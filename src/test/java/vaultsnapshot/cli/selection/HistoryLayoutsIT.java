@@ -23,6 +23,7 @@ import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.trust.Neighbors;
 
 /** The subfolders and other files that {@code --history} finds beside snapshots. */
 final class HistoryLayoutsIT extends HistoryFixture {
@@ -160,6 +161,21 @@ final class HistoryLayoutsIT extends HistoryFixture {
     SnapshotHistory files = open();
     assertThat(files.select(files.get(0).orElseThrow()).neighbors().witnesses()).isEmpty();
     assertThat(files.select(files.get(1).orElseThrow()).neighbors().witnesses()).isNotEmpty();
+  }
+
+  @Test
+  void searchForAWitnessSkipsTheTiers() throws Exception {
+    for (int hour = 2; hour < 200; hour++) {
+      store("hourly/" + hour + ".snap", hour, 1_000 - hour);
+    }
+    store("manual.snap", 300, 10);
+    store("latest.snap", 1, 1_000);
+    SnapshotHistory files = open();
+
+    assertThat(files.select(files.get(0).orElseThrow()).neighbors().witnesses())
+        .extracting(Neighbors.Witness::name)
+        .containsExactly("manual.snap");
+    assertThat(bucket.requests(".*")).hasSizeLessThan(50);
   }
 
   @Test
