@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.support.servers.InstalledTools;
 
 final class ArchitectureTest {
@@ -200,6 +201,13 @@ final class ArchitectureTest {
     assertThat(callers)
         .containsExactlyInAnyOrder(
             "PauseRunner", "PausedRestore", "SnapshotMerge", "TemporaryServer");
+  }
+
+  @Test
+  void onlyTheGateCreatesACheckedSnapshot() {
+    assertThat(CLASSES.get(CheckedSnapshot.class).getConstructorCallsToSelf())
+        .extracting(call -> call.getOriginOwner().getSimpleName())
+        .containsOnly("SnapshotGate", "CheckedSnapshot");
   }
 
   /** A command that is assembled elsewhere loses its target, its options or its quotes. */

@@ -55,6 +55,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.paths.Translation;
 import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.Use;
 import vaultsnapshot.recovery.undo.SecretFields;
@@ -173,12 +174,14 @@ public final class DiffCommand implements Callable<Integer> {
         TemporarySnapshot before = files.first().orderedAtSelection();
         TemporarySnapshot after = files.second().orderedAtSelection();
         boolean backwards = before.read().takenAt().isAfter(after.read().takenAt());
-        try (OpenSnapshot newer = gate.open(backwards ? before : after).data();
-            OpenSnapshot older = gate.openOlder(backwards ? after : before, newer).data()) {
+        try (CheckedSnapshot newer = gate.open(backwards ? before : after);
+            CheckedSnapshot older = gate.openOlder(backwards ? after : before, newer.data())) {
           OpenSnapshot start =
-              DamageWarning.checkSnapshot(context, one.location(), backwards ? newer : older);
+              DamageWarning.checkSnapshot(context, one.location(), backwards ? newer : older)
+                  .data();
           OpenSnapshot end =
-              DamageWarning.checkNext(context, other.location(), backwards ? older : newer, start);
+              DamageWarning.checkNext(context, other.location(), backwards ? older : newer, start)
+                  .data();
           SnapshotDiff diff = compare(start, end);
           Optional<UncoveredTime> uncovered =
               backwards ? Optional.empty() : UncoveredTime.of(second, other);
@@ -209,8 +212,9 @@ public final class DiffCommand implements Callable<Integer> {
       context.note("To:   the running cluster at " + address);
       try (OpenSnapshot current = LiveSnapshots.read(context, cluster, file, gate);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot older = gate.openOlder(fromFile.orderedAtSelection(), current).data()) {
-        OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
+          CheckedSnapshot older = gate.openOlder(fromFile.orderedAtSelection(), current)) {
+        OpenSnapshot start =
+            DamageWarning.checkSnapshot(context, selected.location(), older).data();
         OpenSnapshot end = DamageWarning.checkCluster(context, current, start);
         SnapshotDiff diff = compare(start, end);
         return new Interval(
@@ -348,16 +352,14 @@ public final class DiffCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     if (newer.isEmpty()) {
       return SnapshotWithFile.of(
-          file,
-          sealed ->
-              DamageWarning.checkSnapshot(context, file.location(), gate.open(sealed).data()));
+          file, sealed -> DamageWarning.checkSnapshot(context, file.location(), gate.open(sealed)));
     }
     OpenSnapshot previous = newer.get().snapshot();
     return SnapshotWithFile.of(
         file,
         sealed ->
             DamageWarning.checkNext(
-                context, file.location(), gate.openOlder(sealed, previous).data(), previous));
+                context, file.location(), gate.openOlder(sealed, previous), previous));
   }
 
   private Interval between(SnapshotWithFile start, SnapshotWithFile end)

@@ -34,24 +34,24 @@ final class SnapshotOpener implements AutoCloseable {
     this.usesCurrentKeys = usesCurrentKeys;
   }
 
-  OpenSnapshot unseal(UntrustedSnapshot file) throws IOException, InterruptedException {
+  CheckedSnapshot unseal(UntrustedSnapshot file) throws IOException, InterruptedException {
     if (usesCurrentKeys && currentKeys.isEmpty()) {
       currentKeys = Optional.of(execution.access().currentKeys());
     }
-    return currentKeys.isPresent() ? unsealFor(currentKeys.get(), file) : gate().open(file).data();
+    return currentKeys.isPresent() ? unsealFor(currentKeys.get(), file) : gate().open(file);
   }
 
   /**
    * Decrypts a snapshot with the cluster's keyring if possible. A copy has none of the keys of its
    * source's snapshots, and a restored cluster lacks those of later rotations.
    */
-  private OpenSnapshot unsealFor(OpenSnapshot cluster, UntrustedSnapshot file)
+  private CheckedSnapshot unsealFor(OpenSnapshot cluster, UntrustedSnapshot file)
       throws IOException, InterruptedException {
     try {
-      OpenSnapshot opened = gate().openWithKeysOf(cluster, file).data();
+      CheckedSnapshot opened = gate().openWithKeysOf(cluster, file);
       // A part of the keys may be enough for this run, so get the rest only if that needs no
       // prompt.
-      if (opened.hasNewestKey() || !cluster.sealKeys().opens(file.read().seal())) {
+      if (opened.data().hasNewestKey() || !cluster.sealKeys().opens(file.read().seal())) {
         hasUsedCurrentKeys = true;
         return opened;
       }
@@ -81,7 +81,7 @@ final class SnapshotOpener implements AutoCloseable {
       if (!gate().compareKeys(opened, cluster).isAuthentic()) {
         throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
       }
-      return opened.data();
+      return opened;
     } catch (IOException refused) {
       opened.close();
       throw refused;

@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.trust.Check;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.Result;
 import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
@@ -184,7 +185,7 @@ final class SnapshotSearch {
     return found;
   }
 
-  private OpenSnapshot unseal(UntrustedSnapshot file, Entry entry)
+  private CheckedSnapshot unseal(UntrustedSnapshot file, Entry entry)
       throws IOException, InterruptedException {
     try {
       return opener.unseal(file);

@@ -73,22 +73,22 @@ final class OptionalDecryption implements AutoCloseable {
 
   Decrypted open(VaultSession cluster, SelectedSnapshot selected, ClusterComparison comparison)
       throws IOException, InterruptedException {
-    Optional<OpenSnapshot> snapshot = openSnapshot(selected, comparison.origin().seal());
+    Optional<CheckedSnapshot> snapshot = openSnapshot(selected, comparison.origin().seal());
     Optional<Decrypted> both =
         snapshot.isPresent() && comparison.source() != ClusterComparison.Source.OTHER_CLUSTER
             ? checks.attempt(() -> compare(snapshot.get(), openCurrent(cluster)))
             : Optional.empty();
     gate.settleTwoKeys();
-    return both.orElseGet(() -> Decrypted.withoutCluster(snapshot, checks.reason()));
+    return both.orElseGet(
+        () -> Decrypted.withoutCluster(snapshot.map(CheckedSnapshot::data), checks.reason()));
   }
 
-  private Decrypted compare(OpenSnapshot snapshot, OpenSnapshot current)
+  private Decrypted compare(CheckedSnapshot snapshot, OpenSnapshot current)
       throws IOException, InterruptedException {
-    return Decrypted.both(
-        snapshot, current, gate.compareKeys(new CheckedSnapshot(snapshot, results), current));
+    return Decrypted.both(snapshot.data(), current, gate.compareKeys(snapshot, current));
   }
 
-  private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
+  private Optional<CheckedSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
       throws IOException, InterruptedException {
     // Copying a large snapshot is slow, so first check that its seal key or unseal keys can be
     // obtained.
@@ -131,8 +131,8 @@ final class OptionalDecryption implements AutoCloseable {
     return file;
   }
 
-  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
-    OpenSnapshot snapshot = gate.openWithSeal(file, KeyRequest.Owner.SNAPSHOT).data();
+  private CheckedSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
+    CheckedSnapshot snapshot = gate.openWithSeal(file, KeyRequest.Owner.SNAPSHOT);
     resources.add(snapshot::close);
     return snapshot;
   }

@@ -10,12 +10,12 @@ import vaultsnapshot.recovery.trust.UntrustedSnapshot;
  * An open snapshot and its temporary file, whose records stay encrypted. Closing this object closes
  * both.
  */
-public record SnapshotWithFile(TemporarySnapshot file, OpenSnapshot snapshot)
+public record SnapshotWithFile(TemporarySnapshot file, CheckedSnapshot checked)
     implements AutoCloseable {
   /** Decrypts a snapshot. */
   @FunctionalInterface
   public interface Unsealer {
-    OpenSnapshot unseal(UntrustedSnapshot file) throws IOException, InterruptedException;
+    CheckedSnapshot unseal(UntrustedSnapshot file) throws IOException, InterruptedException;
   }
 
   /**
@@ -32,17 +32,17 @@ public record SnapshotWithFile(TemporarySnapshot file, OpenSnapshot snapshot)
     }
   }
 
-  public CheckedSnapshot checked() {
-    return new CheckedSnapshot(snapshot, file.checks());
+  public OpenSnapshot snapshot() {
+    return checked.data();
   }
 
   public Instant takenAt() throws IOException, InterruptedException {
-    return file.takenAt(snapshot);
+    return file.takenAt(snapshot());
   }
 
   @Override
   public void close() throws IOException {
-    snapshot.close();
+    checked.close();
     file.close();
   }
 }

@@ -41,22 +41,24 @@ public final class SameCluster implements AutoCloseable {
    * @param usesCurrentKeys whether {@code opener} uses the running cluster's keyring, which also
    *     opens snapshots from before a rekey, and no other cluster's
    */
-  public OpenSnapshot open(
-      UntrustedSnapshot file, boolean usesCurrentKeys, Task<OpenSnapshot> opener)
+  public CheckedSnapshot open(
+      UntrustedSnapshot file, boolean usesCurrentKeys, Task<CheckedSnapshot> opener)
       throws IOException, InterruptedException {
     if (!usesCurrentKeys && !hasSameKeys(file.read())) {
       report(file, Result.OTHER_KEYS_THAN_FIRST);
     }
-    OpenSnapshot opened = opener.run();
+    CheckedSnapshot opened = opener.run();
     try {
       // A cluster that switches to another transit key keeps its keyring.
-      if (!keyring.sharesKeyWith(opened.keyring())
+      if (!keyring.sharesKeyWith(opened.data().keyring())
           && !services.transitKeyOf(seal).equals(services.transitKeyOf(file.read().seal()))) {
         report(file, Result.OTHER_KEYS_THAN_FIRST);
       }
       report(
           file,
-          opened.clusterId().equals(clusterId) ? Result.LIKE_FIRST : Result.OTHER_ID_THAN_FIRST);
+          opened.data().clusterId().equals(clusterId)
+              ? Result.LIKE_FIRST
+              : Result.OTHER_ID_THAN_FIRST);
       return opened;
     } catch (IOException failure) {
       opened.close();

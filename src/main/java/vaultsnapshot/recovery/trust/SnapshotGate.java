@@ -22,6 +22,25 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
  * The only way for a command to decrypt a snapshot. It runs the checks, and reacts to their results
  * as {@link Reaction} says. The {@code open} methods differ only in whose keys they use.
  *
+ * <p>Opening checks the Raft index, the seal key and the checksums, and that there is a cluster ID.
+ * That is all that a command needs to read or verify a snapshot. The other checks need something
+ * that only the command has, so it must make these calls:
+ *
+ * <ol>
+ *   <li>{@link #recall}, before it plans again from a saved plan.
+ *   <li>{@link #checkTime}, before it uses a snapshot that it may not open, or whose check it has
+ *       {@linkplain SnapshotChecks#postponeTime postponed}.
+ *   <li>{@link #checkSealKey}, before it restores a snapshot that it may not open.
+ *   <li>{@link #searchFrom}, before it searches another tool's history. It then opens each older
+ *       snapshot through {@link SameCluster#open}.
+ *   <li>{@link #compareId}, before it plans to write items.
+ *   <li>{@link #compareKeys}, as soon as it has the running cluster's keys. {@link #openWithKeysOf}
+ *       makes this and the next call unnecessary.
+ *   <li>{@link #checkPlan}, before it shows a plan. A restore calls {@link #settleTwoKeys} instead,
+ *       if it hasn't compared the keys.
+ *   <li>{@link #withWarnings}, for each {@link Plan} that it shows or saves.
+ * </ol>
+ *
  * <p>Closing the gate erases the keys that the user has entered. The caller closes each snapshot.
  */
 public final class SnapshotGate implements AutoCloseable {
@@ -107,8 +126,9 @@ public final class SnapshotGate implements AutoCloseable {
    * Opens a snapshot with a newer one's keyring, without any prompt or warning. Its data may shape
    * advice, but is never written: a suggested command opens the snapshot again.
    */
-  public OpenSnapshot openForAdvice(UntrustedSnapshot file, OpenSnapshot newer) throws IOException {
-    return file.read().unsealWith(newer);
+  public CheckedSnapshot openForAdvice(UntrustedSnapshot file, OpenSnapshot newer)
+      throws IOException {
+    return new CheckedSnapshot(file.read().unsealWith(newer), file.checks());
   }
 
   /** Opens a snapshot that was just taken of the running cluster, and therefore needs no check. */
