@@ -28,16 +28,22 @@ public final class Playground {
   /** The user's own directories could have wrappers that log in to a real account. */
   private static final String SYSTEM_PATH = "/usr/bin:/bin";
 
+  /** Each line fits in 80 columns, so that the terminal breaks no command. */
   private static final String BANNER =
       """
 
-      This is a throwaway cluster with two backups. docs/tutorial.md has three incidents to rehearse.
-        Break something:  vault kv metadata delete secret/payments/db    or  ./bad-apply
-        Repair it:        vault-snapshot recover secret/payments/db      or  vault-snapshot undo
-        Back up again:    vault-snapshot snapshot
-        Check backups:    vault-snapshot list                            or  vault-snapshot verify
-        Delete it all:    exit
-      'status', 'check' and 'backup' need a stack in AWS. Here, use 'list', 'verify' and 'snapshot' instead.
+      This is a throwaway cluster with two backups.
+      docs/tutorial.md has three incidents to rehearse.
+        Lose a secret:      vault kv metadata delete secret/payments/db
+        Recover it:         vault-snapshot recover secret/payments/db
+        Make a bad change:  ./bad-apply
+        Undo it:            vault-snapshot undo
+        Back up again:      vault-snapshot snapshot
+        List the backups:   vault-snapshot list
+        Verify the newest:  vault-snapshot verify
+        Delete it all:      exit
+      'status', 'check' and 'backup' need a stack in AWS.
+      Here, use 'list', 'verify' and 'snapshot' instead.
       The unseal keys, also in ~/unseal-keys:
       """;
 
