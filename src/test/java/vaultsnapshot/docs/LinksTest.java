@@ -48,7 +48,8 @@ final class LinksTest {
 
   private static final Pattern MARKDOWN_LINK = Pattern.compile("]\\((?!\\w+:)([^)#]*)#?([^)]*)\\)");
   private static final Pattern PAGE_PATH =
-      Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.(?:md|svg))(?:#([\\w-]+))?");
+      Pattern.compile(
+          "(?<![\\w/])(docs/[\\w/-]+\\.(?:md|svg)|(?:CHANGELOG|CONTRIBUTING|SECURITY)\\.md)(?:#([\\w-]+))?");
   private static final Pattern QUOTED_HEADING =
       Pattern.compile("\\\\\"([^\"\\\\]+)\\\\\" in (docs/[\\w/-]+\\.md)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
