@@ -54,10 +54,12 @@ record HistoryListing(CommandContext context, ExternalHistory history) {
       file.problem()
           .ifPresent(problem -> context.note(Printable.line(file.name()) + ": " + problem));
     }
-    if (files.stream().anyMatch(HistoryFile::mayBePacked)) {
+    Optional<String> single = history.describeSingleSnapshot();
+    if (single.isPresent()) {
+      context.note(single.get());
+    } else if (files.stream().anyMatch(HistoryFile::mayBePacked)) {
       context.note(ExternalHistory.HOW_TO_UNPACK);
     }
-    history.describeSingleSnapshot().ifPresent(context::note);
     history.describeIgnored().forEach(context::note);
     order.warning().map(CheckTexts::of).ifPresent(context::warnOnce);
     context.note(

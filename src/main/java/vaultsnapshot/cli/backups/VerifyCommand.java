@@ -181,13 +181,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private List<Dated> verifyHistory() throws IOException, InterruptedException {
     try (ExternalHistory history = ExternalHistory.of(context).orElseThrow()) {
-      OptionalInt newest = history.positionOf(entry -> !history.isBystander(entry));
+      OptionalInt newest = history.positionOf(entry -> !history.isIgnorable(entry));
       if (newest.isEmpty()) {
         throw new ExplainedException(history.notFound(context));
       }
       List<SnapshotHistory.Entry> entries = new ArrayList<>();
       for (SnapshotHistory.Entry entry : history.withCopiesSince(since.orElse(Instant.MIN))) {
-        if (history.isBystander(entry)) {
+        if (history.isIgnorable(entry)) {
           context.warn(
               "Warning: Skipped %s. %s"
                   .formatted(

@@ -332,7 +332,7 @@ public final class DiffCommand implements Callable<Integer> {
       } else {
         chosen.add(entry);
       }
-      if (entry.time().isBefore(start) && !history.isBystander(entry)) {
+      if (entry.time().isBefore(start) && !history.isIgnorable(entry)) {
         break;
       }
     }

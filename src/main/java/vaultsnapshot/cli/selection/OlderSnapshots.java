@@ -39,7 +39,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   private static boolean hasSnapshotFrom(SnapshotHistory history, int start)
       throws IOException, InterruptedException {
     int position = start;
-    while (history.get(position).filter(history::isBystander).isPresent()) {
+    while (history.get(position).filter(history::isIgnorable).isPresent()) {
       position++;
     }
     return history.get(position).isPresent();

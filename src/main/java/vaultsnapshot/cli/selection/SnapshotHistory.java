@@ -50,8 +50,8 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns why a snapshot can't be read now, or nothing if it is readable. */
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
-  /** Returns whether an entry is unreadable, but only deserves a warning because of its folder. */
-  default boolean isBystander(Entry entry) {
+  /** Returns whether an entry is unreadable, but only deserves a warning. */
+  default boolean isIgnorable(Entry entry) {
     return false;
   }
 
@@ -112,12 +112,12 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Returns the entries that follow the snapshot at a location, oldest first, without bystanders.
-   * There are none if the history lacks that snapshot.
+   * Returns the entries that follow the snapshot at a location, oldest first, without ignorable
+   * ones. There are none if the history lacks that snapshot.
    */
   default List<Entry> after(String location) throws IOException, InterruptedException {
     return newestFirst(0, positionOf(location).orElse(0)).reversed().stream()
-        .filter(entry -> !isBystander(entry))
+        .filter(entry -> !isIgnorable(entry))
         .toList();
   }
 

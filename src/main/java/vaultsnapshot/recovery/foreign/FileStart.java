@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.foreign;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Set;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.errors.Failures;
@@ -14,7 +15,7 @@ public sealed interface FileStart {
    *
    * @param time when the server began to write the snapshot, from its tar header
    */
-  record Snapshot(Instant time, long raftIndex) implements FileStart {}
+  record Snapshot(Instant time, long raftIndex, Set<String> nodes) implements FileStart {}
 
   /**
    * The file can't be used as a snapshot.
@@ -38,7 +39,7 @@ public sealed interface FileStart {
     try (ArchiveReader reader = new ArchiveReader(new ByteArrayInputStream(archive))) {
       return reader.time().equals(Instant.EPOCH)
           ? new Other("Its archive has no time. To use it anyway, pass it by name.", true, true)
-          : new Snapshot(reader.time(), reader.meta().index());
+          : new Snapshot(reader.time(), reader.meta().index(), reader.meta().nodes());
     } catch (IOException damaged) {
       return new Other(Failures.sentence(damaged), true, true);
     }

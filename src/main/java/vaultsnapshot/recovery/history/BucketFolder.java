@@ -43,9 +43,9 @@ public record BucketFolder(S3Client s3, StorageSettings settings, Supplier<Insta
         return new Refused(HistoryFile.State.ARCHIVED, advice.orElse(Failures.sentence(failure)));
       }
       // S3 also responds with 400 for an object that needs a customer-provided key.
-      boolean isBystander =
-          failure.status() == 400 && !failure.canRetry() && Subfolders.isSecondary(file.name());
-      if (failure.status() == 403 || failure.hasUnusableKmsKey() || isBystander) {
+      boolean isRefusedInTier =
+          failure.status() == 400 && !failure.canRetry() && Subfolders.isInTier(file.name());
+      if (failure.status() == 403 || failure.hasUnusableKmsKey() || isRefusedInTier) {
         return new Refused(HistoryFile.State.DENIED, Failures.sentence(failure));
       }
       throw failure;

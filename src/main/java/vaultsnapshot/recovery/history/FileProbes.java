@@ -20,6 +20,9 @@ final class FileProbes {
   private final Map<Listed, Optional<HistoryFile>> results = new ConcurrentHashMap<>();
   private final Set<Listed> unrelated = ConcurrentHashMap.newKeySet();
 
+  /** Thousands of snapshots have the same nodes, so they share one set. */
+  private final Map<Set<String>, Set<String>> nodeSets = new ConcurrentHashMap<>();
+
   FileProbes(SnapshotFolder folder) {
     this.folder = folder;
   }
@@ -112,6 +115,7 @@ final class FileProbes {
         file.storedAt(),
         file.sizeBytes(),
         snapshot.raftIndex(),
+        nodeSets.computeIfAbsent(snapshot.nodes(), nodes -> nodes),
         version,
         State.UNVERIFIED,
         Optional.empty());

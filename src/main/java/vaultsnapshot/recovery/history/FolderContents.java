@@ -24,10 +24,10 @@ record FolderContents(List<Listed> files, List<String> skippedFolders) {
 
   static FolderContents list(HistoryAddress address, SnapshotFolder folder)
       throws IOException, InterruptedException {
-    List<Listed> all = folder.list(Subfolders.WITH_SECONDARY);
+    List<Listed> all = folder.list(Subfolders.WITH_TIERS);
     if (all.size() > SnapshotFolder.MAX_NAMES
-        && all.stream().anyMatch(file -> Subfolders.isSecondary(file.name()))) {
-      all = folder.list(Subfolders.PRIMARY);
+        && all.stream().anyMatch(file -> Subfolders.isInTier(file.name()))) {
+      all = folder.list(Subfolders.WITHOUT_TIERS);
     }
     if (all.size() > SnapshotFolder.MAX_NAMES) {
       throw new InvalidInputException(
@@ -45,14 +45,14 @@ record FolderContents(List<Listed> files, List<String> skippedFolders) {
         names.stream().filter(Listed::isSkippedFolder).map(Listed::name).sorted().toList());
   }
 
-  FolderContents withoutSecondary() {
-    List<Listed> primary = new ArrayList<>();
+  FolderContents withoutTiers() {
+    List<Listed> outside = new ArrayList<>();
     Set<String> skipped = new TreeSet<>(skippedFolders);
     for (Listed file : files) {
-      Subfolders.PRIMARY
+      Subfolders.WITHOUT_TIERS
           .skippedIn(file.name())
-          .ifPresentOrElse(skipped::add, () -> primary.add(file));
+          .ifPresentOrElse(skipped::add, () -> outside.add(file));
     }
-    return new FolderContents(primary, List.copyOf(skipped));
+    return new FolderContents(outside, List.copyOf(skipped));
   }
 }

@@ -58,7 +58,7 @@ public record HistoryAddress(String folder, String nameStart) {
     int bucketEnd = uri.indexOf('/', SCHEME.length());
     int end = uri.lastIndexOf('/');
     while (end > bucketEnd
-        && Subfolders.WITH_SECONDARY.reads(uri.substring(uri.lastIndexOf('/', end - 1) + 1, end))) {
+        && Subfolders.WITH_TIERS.reads(uri.substring(uri.lastIndexOf('/', end - 1) + 1, end))) {
       end = uri.lastIndexOf('/', end - 1);
     }
     return new HistoryAddress(uri.substring(0, end + 1), "");
@@ -82,7 +82,7 @@ public record HistoryAddress(String folder, String nameStart) {
     String file = name.substring(name.lastIndexOf('/') + 1);
     return !file.isEmpty()
         && file.startsWith(nameStart)
-        && Subfolders.WITH_SECONDARY.skippedIn(name).isEmpty();
+        && Subfolders.WITH_TIERS.skippedIn(name).isEmpty();
   }
 
   /** Returns the relative name for an S3 URI or an absolute path, if it is part of the history. */

@@ -68,7 +68,7 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
       if (Files.isDirectory(path)) {
         String subfolder = name + "/";
         if (subfolders.skippedIn(subfolder).isPresent()
-            || (Subfolders.isSecondary(subfolder) && !Files.isReadable(path))) {
+            || (Subfolders.isInTier(subfolder) && !Files.isReadable(path))) {
           names.add(Listed.skippedFolder(subfolder));
         } else {
           names.add(new Listed(subfolder, Instant.EPOCH, 0));

@@ -8,6 +8,8 @@ public enum Check {
   SEAL_KEY,
   /** Does its Raft index fit its time? */
   RAFT_INDEX,
+  /** Does it share a node with an earlier snapshot? */
+  NODES,
   /** Does it have the running cluster's ID? */
   CLUSTER_ID,
   /** Does a key tie it to the running cluster? */

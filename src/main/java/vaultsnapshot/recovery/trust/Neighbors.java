@@ -33,6 +33,11 @@ public interface Neighbors {
     return Finding.NOT_RUN;
   }
 
+  /** Compares the nodes in the snapshot's archive with an earlier snapshot's. */
+  default Finding compareNodes() throws IOException, InterruptedException {
+    return Finding.NOT_RUN;
+  }
+
   /** A snapshot that is part of no history. */
   record None(Place place) implements Neighbors {}
 }

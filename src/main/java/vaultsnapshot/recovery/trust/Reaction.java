@@ -50,7 +50,7 @@ public enum Reaction {
       case WITNESS_DENIED -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, WARN);
       case NO_WITNESS, LISTING_DENIED -> new Row(GO_ON, WARN, WARN, WARN, GO_ON, WARN);
 
-      case INDEX_DROPS -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
+      case INDEX_DROPS, OTHER_NODES -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
       case NO_CLUSTER_ID -> new Row(WARN, WARN, WARN, WARN, REFUSE, WARN);
       case OTHER_CLUSTER_ID -> new Row(GO_ON, GO_ON, WARN, WARN, REFUSE, COPY_OR_MOVE);

@@ -25,6 +25,8 @@ public enum Result {
   INDEX_IN_ORDER(Status.PASSED),
   INDEX_DROPS(Status.FAILED),
 
+  OTHER_NODES(Status.FAILED),
+
   SAME_CLUSTER_ID(Status.PASSED),
   OTHER_CLUSTER_ID(Status.FAILED),
   NO_CLUSTER_ID(Status.FAILED),

@@ -198,16 +198,21 @@ public final class SnapshotGate implements AutoCloseable {
     };
   }
 
-  /** Checks the Raft index now, for a command that may use a snapshot without decrypting it. */
+  /**
+   * Checks the Raft index and the nodes now, for a command that may use a snapshot without
+   * decrypting it.
+   */
   public void checkTime(SnapshotChecks checks) throws IOException, InterruptedException {
-    Finding finding;
+    Finding index = Finding.NOT_RUN;
+    Finding nodes = Finding.NOT_RUN;
     try {
-      finding = checks.neighbors().compareRaftIndex(checks.raftIndex());
+      index = checks.neighbors().compareRaftIndex(checks.raftIndex());
+      nodes = checks.neighbors().compareNodes();
     } catch (IOException unlisted) {
       // Reading a snapshot by name requires only s3:GetObject on it.
-      finding = Finding.NOT_RUN;
     }
-    reactions.apply(checks, Check.RAFT_INDEX, finding);
+    reactions.apply(checks, Check.RAFT_INDEX, index);
+    reactions.apply(checks, Check.NODES, nodes);
   }
 
   /** Accepts the running cluster's own seal key, whatever key earlier snapshots had. */

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
@@ -139,7 +140,7 @@ final class TimelineTest {
     byte[] plain = dated(SyntheticSnapshot.small(9), NOW);
     for (byte[] whole : List.of(plain, gzip(plain))) {
       assertThat(FileStart.of(Arrays.copyOf(whole, 2_000)))
-          .isEqualTo(new FileStart.Snapshot(NOW, 9));
+          .isEqualTo(new FileStart.Snapshot(NOW, 9, Set.of()));
       for (int round = 0; round < 300; round++) {
         byte[] start = Arrays.copyOf(whole, 1 + random.nextInt(600));
         start[random.nextInt(start.length)] ^= (byte) random.nextInt(256);

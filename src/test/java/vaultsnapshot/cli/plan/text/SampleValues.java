@@ -90,6 +90,7 @@ record SampleValues(List<String> names) {
           case "seal-key-unconfirmed" -> "KEY true";
           case "doubtful-time", "raft-index-drops", "several-clusters" ->
               "SNAPSHOT INDEX EARLIER_SNAPSHOT HIGHER_INDEX HISTORY FOLDER/";
+          case "other-nodes" -> "SNAPSHOT EARLIER_SNAPSHOT FOLDER/";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
           case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
           case "version-chosen-by-date", "from-live-version" -> "VERSION TIME";

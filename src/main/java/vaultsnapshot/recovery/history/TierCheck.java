@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.history;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,30 +11,33 @@ import vaultsnapshot.core.catalog.BucketOverview;
 import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
 
 /**
- * Checks whether a history's secondary folders may be another cluster's than its primary files. One
- * cluster's Raft index never drops.
+ * Checks whether a history's tiers may be another cluster's than its other files. One cluster's
+ * Raft index never drops.
  *
  * <p>Each index costs a request, so this samples each folder. The sample spans the folder's whole
  * period, because the answer must not depend on the time that a command asks for.
  */
-final class SecondaryFolderCheck {
+final class TierCheck {
   /** How many of a folder's newest files are compared, and how many of the others. */
   private static final int SAMPLES = 12;
 
-  private SecondaryFolderCheck() {}
+  /** Only a job that still runs can overrule the tiers. An old manual snapshot can't. */
+  private static final Duration MAX_LAG = Duration.ofDays(1);
 
-  /** Returns whether the Raft index drops more often with the secondary folders than without. */
-  static boolean addsIndexDrops(FolderContents contents, FileProbes probes)
+  private TierCheck() {}
+
+  /** Returns whether the tiers add drops to the Raft index of a current series outside them. */
+  static boolean mayBeOtherCluster(FolderContents contents, FileProbes probes)
       throws IOException, InterruptedException {
-    Map<Boolean, List<Listed>> bySecondary =
+    Map<Boolean, List<Listed>> byTier =
         contents.files().stream()
             .filter(file -> !FileProbes.isTooSmall(file))
-            .collect(Collectors.groupingBy(file -> Subfolders.isSecondary(file.name())));
-    if (bySecondary.size() < 2) {
+            .collect(Collectors.groupingBy(file -> Subfolders.isInTier(file.name())));
+    if (byTier.size() < 2) {
       return false;
     }
     List<Listed> sample = new ArrayList<>();
-    bySecondary.values().stream()
+    byTier.values().stream()
         .flatMap(List::stream)
         .collect(Collectors.groupingBy(Series::of))
         .values()
@@ -43,8 +47,10 @@ final class SecondaryFolderCheck {
             .filter(HistoryFile::isSelectable)
             .sorted(HistoryFile.NEWEST_FIRST)
             .toList();
-    List<HistoryFile> primary = all.stream().filter(file -> !file.isSecondary()).toList();
-    return !primary.isEmpty() && countDrops(all) > countDrops(primary);
+    List<HistoryFile> outside = all.stream().filter(file -> !file.isInTier()).toList();
+    return !outside.isEmpty()
+        && !outside.getFirst().time().plus(MAX_LAG).isBefore(all.getFirst().time())
+        && countDrops(all) > countDrops(outside);
   }
 
   /**

@@ -1,0 +1,51 @@
+package vaultsnapshot.recovery.history;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The snapshot that a time selects, with the reasons to doubt that it is the wanted one.
+ *
+ * @param skipped the files without a usable time that may match better, last stored first
+ */
+public record TimeMatch(
+    HistoryFile file, List<HistoryFile> skipped, Optional<OtherNodes> otherNodes) {
+  /** How long after a snapshot's time a job may still be storing it. */
+  private static final Duration MAX_UPLOAD = Duration.ofHours(1);
+
+  /** Collects the doubts about the newest snapshot up to a time. Sends no request. */
+  public static TimeMatch of(Timeline timeline, HistoryFile chosen, Instant until) {
+    // A tier's copy can be stored long after a later backup has failed.
+    Optional<HistoryFile> outside = timeline.alternativeOutsideTiers(chosen);
+    List<HistoryFile> skipped =
+        timeline.known().stream()
+            .filter(file -> file.problem().isPresent() && !file.beforeRestore())
+            .filter(file ->
+                file.state() == HistoryFile.State.MISDATED
+                    || mayMatchBetter(file, chosen, until)
+                    || (file.storedAt().isAfter(chosen.time())
+                        && outside.filter(older -> mayMatchBetter(file, older, until)).isPresent()))
+            .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
+            .toList();
+    return new TimeMatch(chosen, skipped, OtherNodes.find(timeline, chosen));
+  }
+
+  private static boolean mayMatchBetter(HistoryFile file, HistoryFile chosen, Instant until) {
+    // S3's times have only whole seconds, so an equal time may be a later one.
+    return !file.storedAt().isBefore(chosen.storedAt())
+        && !file.storedAt().minus(MAX_UPLOAD).isAfter(until);
+  }
+
+  /** Returns the skipped files that stop a command which must not fall back to older data. */
+  public List<HistoryFile> blocking() {
+    return skipped.stream()
+        .filter(other ->
+            other.state() != HistoryFile.State.EMPTY
+                && other.state() != HistoryFile.State.MISDATED
+                && !other.isIgnorable())
+        .toList();
+  }
+}
