@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,6 +29,7 @@ import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.PlannedRun;
@@ -50,12 +50,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 public final class ApprovalPrompt {
 
   /**
-   * How many invalid answers in a row end the prompt. Retries are allowed because starting over
-   * after a typo would mean entering the unseal keys again.
-   */
-  private static final int ATTEMPTS = 3;
-
-  /**
    * The rows to allow for the reply to a menu choice, such as a warning or a saved plan's commands.
    */
   private static final int ROWS_OF_REPLY = 10;
@@ -65,10 +59,10 @@ public final class ApprovalPrompt {
   private final Inputs inputs;
   private final CommandContext context;
   private final Set<FullPath> excluded;
-  private final OlderOption older;
+
   private PreparedRun run;
   private PlanReport report;
-  private Optional<OtherPlans> others = Optional.empty();
+  private List<Choice> otherPlans = List.of();
 
   /** The rows that were printed from the plan's header on, or from its last recap on. */
   private int rowsShown;
@@ -82,9 +76,9 @@ public final class ApprovalPrompt {
       BackupCheck backupCheck,
       List<Hint> hints) {}
 
-  ApprovalPrompt(Inputs inputs, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
+  ApprovalPrompt(Inputs inputs, PreparedRun run, Collection<FullPath> excluded)
       throws IOException, InterruptedException {
-    this.older = older;
+
     this.inputs = inputs;
     this.context = inputs.context();
     this.excluded = new HashSet<>(excluded);
@@ -104,8 +98,8 @@ public final class ApprovalPrompt {
   }
 
   /** Adds choices to the menu, and hints about them to the plan. */
-  public void offer(OtherPlans choices, List<Hint> hints) {
-    others = Optional.of(choices);
+  public void offer(List<Choice> choices, List<Hint> hints) {
+    otherPlans = choices;
     report = report.withHints(hints);
   }
 
@@ -184,83 +178,67 @@ public final class ApprovalPrompt {
     }
   }
 
-  boolean wantsOtherPlan() {
-    return older.chosen().isPresent() || others.filter(OtherPlans::isChosen).isPresent();
-  }
-
-  /**
-   * Asks for any approval that the plan needs, and returns false if the user declines. A plan that
-   * writes nothing needs no approval.
-   */
-  boolean approve() throws IOException, InterruptedException {
+  /** Asks for any approval that the plan needs. A plan that writes nothing counts as approved. */
+  Answer approve() throws IOException, InterruptedException {
     requireFeasiblePause();
     if (prompts()) {
       return prompt();
     }
     if (!run.plan().canApply()) {
-      return true;
+      return Answer.Plain.YES;
     }
     // Without a terminal, "Apply?" is answered on standard input. --confirm doesn't answer it,
     // because that option only supplies the host name.
     if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
-      return false;
+      return Answer.Plain.NO;
     }
-    confirmHost(inputs.pauseOptions().confirmed());
-    return true;
+    confirmHost();
+    return Answer.Plain.YES;
   }
 
-  private void confirmHost(Optional<String> answer) throws IOException, InterruptedException {
+  private void confirmHost() throws IOException, InterruptedException {
     Optional<TargetCluster> host = run.approval(inputs.pauseOptions()).host();
     if (host.isPresent()) {
-      HostConfirmation.require(context, host.get(), answer, "apply this plan", Optional.empty());
+      HostConfirmation.require(
+          context,
+          host.get(),
+          inputs.pauseOptions().confirmed(),
+          "apply this plan",
+          Optional.empty());
     }
   }
 
   /**
-   * Prompts until the user approves or declines, and returns whether to proceed. After the user
-   * excludes paths, the narrowed plan needs an answer too, even if {@code --yes} or {@code
-   * --confirm} would have approved it.
+   * Prompts until the user has decided. After the user excludes paths, the narrowed plan needs an
+   * answer too, even if {@code --yes} or {@code --confirm} would have approved it.
    */
-  private boolean prompt() throws IOException, InterruptedException {
-    int mistakes = 0;
+  private Answer prompt() throws IOException, InterruptedException {
     while (run.plan().canApply()) {
       Optional<TargetCluster> host = hostToType();
-      String answer =
-          ask(
-              host.map(cluster ->
-                      "To apply this to the cluster, type its host name (%s): "
-                          .formatted(cluster.hostNames().getFirst()))
-                  .orElse("Apply? [y/N] "));
-      if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
-          .anyMatch(answer::equalsIgnoreCase)) {
-        confirmHost(inputs.pauseOptions().confirmed().or(() -> Optional.of(answer)));
-        return true;
-      }
-      if (answer.matches("(?i)q|quit|n|no") || (answer.isEmpty() && host.isEmpty())) {
-        return false;
-      }
-      if (older.matches(answer)) {
-        if (older.choose(answer)) {
-          return false;
-        }
-      } else if (others.isPresent() && others.get().matches(answer)) {
-        if (others.get().choose(answer)) {
-          return false;
-        }
-      } else if (handle(answer)) {
-        mistakes = 0;
-      } else if (++mistakes < ATTEMPTS) {
-        // Don't print the answer, because the user may have pasted an unseal key.
-        context.warn(
-            host.isPresent()
-                ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
-                : "Type y, n, or one of the options.");
-      } else {
-        confirmHost(inputs.pauseOptions().confirmed().or(() -> Optional.of(answer)));
-        return false;
+      Answer answer = host.isPresent() ? askForHost(host.get().hostNames()) : askForYes();
+      if (answer != Answer.Plain.NARROWED) {
+        return answer;
       }
     }
-    return true;
+    return Answer.Plain.YES;
+  }
+
+  private Answer askForYes() throws IOException, InterruptedException {
+    Answer answer = menu().askYesOrNo(() -> ask("Apply? [y/N] "));
+    if (answer == Answer.Plain.YES) {
+      confirmHost();
+    }
+    return answer;
+  }
+
+  private Answer askForHost(List<String> hostNames) throws IOException, InterruptedException {
+    String question =
+        "To apply this to the cluster, type its host name (%s): ".formatted(hostNames.getFirst());
+    Answer answer = menu().askForHost(() -> ask(question), hostNames);
+    if (answer == Answer.Plain.MISTYPED) {
+      throw HostConfirmation.wrongName(hostNames);
+    }
+    return answer;
   }
 
   /** Shows the menu and the question, after a recap if the plan's header is out of sight. */
@@ -285,53 +263,47 @@ public final class ApprovalPrompt {
   }
 
   private String options() {
-    return "Options: [d]etails, %s%s%s[s]ave, [q]uit"
-        .formatted(
-            exclusionOptions(),
-            others.stream()
-                .flatMap(choices -> choices.labels().stream())
-                .map(label -> label + ", ")
-                .collect(Collectors.joining()),
-            older.isOffered() ? "[o]lder (or o 6h), " : "");
+    return menu().options();
   }
 
-  private String exclusionOptions() {
-    if (!allows(Question.EXCLUDE)) {
-      return "";
-    }
-    return "[e]xclude, " + (writtenOutside().isEmpty() ? "" : "exclude [o]utside your times, ");
-  }
-
-  private Set<FullPath> writtenOutside() {
-    return run.plan().writtenOutside();
-  }
-
-  /**
-   * Runs a choice from the prompt's menu, such as {@code d PATH} for details. Returns false if the
-   * answer isn't on the menu.
-   */
-  private boolean handle(String answer) throws IOException, InterruptedException {
-    String[] words = (answer + " ").split("\\s", 2);
-    String option = words[0].toLowerCase(Locale.ROOT);
-    String argument = words[1].strip();
-    try {
-      if (option.matches("d|details")) {
-        showDetails(pathsIn(argument));
-      } else if (option.matches("e|exclude") && allows(Question.EXCLUDE)) {
-        exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
-      } else if (option.matches("o|outside")
-          && allows(Question.EXCLUDE)
-          && !writtenOutside().isEmpty()) {
-        narrow(run.withholding(PathsLeftOut.excluding(writtenOutside())), writtenOutside());
-      } else if (option.matches("s|save")) {
-        saveAs(orAsk(argument, "Save the plan as [plan.json]: "));
-      } else {
-        return false;
+  private Menu menu() {
+    List<Choice> choices = new ArrayList<>();
+    choices.add(choice("[d]etails", "d|details", paths -> showDetails(pathsIn(paths))));
+    if (allows(Question.EXCLUDE)) {
+      choices.add(
+          choice(
+              "[e]xclude",
+              "e|exclude",
+              paths -> exclude(pathsIn(orAsk(paths, "Paths to exclude, separated by spaces: ")))));
+      Set<FullPath> outside = run.plan().writtenOutside();
+      if (!outside.isEmpty()) {
+        choices.add(
+            choice(
+                "exclude [o]utside your times",
+                "o|outside",
+                _ -> narrow(run.withholding(PathsLeftOut.excluding(outside)), outside)));
       }
-    } catch (InvalidInputException mistake) {
-      context.warn(Failures.message(mistake));
     }
-    return true;
+    choices.addAll(otherPlans);
+    choices.add(
+        choice("[s]ave", "s|save", name -> saveAs(orAsk(name, "Save the plan as [plan.json]: "))));
+    return new Menu(context, choices);
+  }
+
+  /** Returns a choice after which the prompt continues, even if its argument is wrong. */
+  private Choice choice(String label, String words, Receiver<String> action) {
+    return new Choice(
+        label,
+        words,
+        argument -> {
+          PreparedRun before = run;
+          try {
+            action.accept(argument);
+          } catch (InvalidInputException mistake) {
+            context.warn(Failures.message(mistake));
+          }
+          return run.equals(before) ? Optional.empty() : Optional.of(Answer.Plain.NARROWED);
+        });
   }
 
   private String orAsk(String argument, String question) throws IOException, InterruptedException {

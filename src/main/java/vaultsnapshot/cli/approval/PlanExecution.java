@@ -83,20 +83,17 @@ public record PlanExecution(
     return interaction.allows(question);
   }
 
-  public ApprovalPrompt promptFor(PreparedRun planned, OlderOption older)
-      throws IOException, InterruptedException {
-    return promptFor(planned, List.of(), older);
+  public ApprovalPrompt promptFor(PreparedRun planned) throws IOException, InterruptedException {
+    return promptFor(planned, List.of());
   }
 
-  private ApprovalPrompt promptFor(
-      PreparedRun planned, Collection<FullPath> excluded, OlderOption older)
+  private ApprovalPrompt promptFor(PreparedRun planned, Collection<FullPath> excluded)
       throws IOException, InterruptedException {
     return new ApprovalPrompt(
         new ApprovalPrompt.Inputs(
             context(), options, pauseOptions, interaction, runRecord, backupCheck, hints),
         planned,
-        excluded,
-        older);
+        excluded);
   }
 
   /**
@@ -134,7 +131,7 @@ public record PlanExecution(
    */
   public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
-      return run(promptFor(planned, OlderOption.none(context())));
+      return askAndWrite(promptFor(planned), List.of());
     }
     PlanReport fresh = planned.report(Optional.empty());
     saved.get().requireSnapshots(fresh.snapshots());
@@ -158,24 +155,15 @@ public record PlanExecution(
     }
     Set<FullPath> excluded = new HashSet<>(limited.unlisted());
     excluded.addAll(approved.excluded());
-    return askAndWrite(
-        promptFor(limited.run(), excluded, OlderOption.none(context())), limited.unresolved());
+    return askAndWrite(promptFor(limited.run(), excluded), limited.unresolved());
   }
 
   /**
-   * Shows the prompt's plan, gets it approved and applies it, without checking it against a saved
-   * plan.
+   * Shows the prompt's plan, and applies it unless the user declines or wants another plan. It
+   * isn't checked against a saved plan.
    */
-  public RunResult run(ApprovalPrompt prompt) throws IOException, InterruptedException {
-    return askAndWrite(prompt, List.of());
-  }
-
-  /**
-   * Shows a plan without asking for approval or applying it. The status in the run's JSON record
-   * remains "not started".
-   */
-  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
-    promptFor(planned, OlderOption.none(context())).show();
+  public Review review(ApprovalPrompt prompt) throws IOException, InterruptedException {
+    return review(prompt, List.of());
   }
 
   /**
@@ -184,17 +172,38 @@ public record PlanExecution(
    * @param unresolved the failures listed in the saved plan that could be repaired now, but stay
    *     unrepaired because the saved plan doesn't approve the change. They are added to the result
    */
-  private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
+  private Review review(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
     prompt.show();
     if (interaction.dryRun()) {
-      return endDryRun(prompt, unresolved);
+      return new Review.Ended(endDryRun(prompt, unresolved));
     }
     boolean isOnTerminal = prompt.prompts();
-    if (!prompt.approve()) {
-      RunResult cancelled = RunResult.of(Status.CANCELLED);
-      return prompt.wantsOtherPlan() ? cancelled : finish(prompt.report(), cancelled);
-    }
+    return switch (prompt.approve()) {
+      case Answer.OtherPlan other -> other;
+      case Answer.Plain.YES -> new Review.Ended(applyApproved(prompt, unresolved, isOnTerminal));
+      case Answer.Plain _ ->
+          new Review.Ended(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
+    };
+  }
+
+  /**
+   * Shows a plan without asking for approval or applying it. The status in the run's JSON record
+   * remains "not started".
+   */
+  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
+    promptFor(planned).show();
+  }
+
+  /** Runs a prompt that offers no other plan. */
+  private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
+      throws IOException, InterruptedException {
+    return ((Review.Ended) review(prompt, unresolved)).result();
+  }
+
+  private RunResult applyApproved(
+      ApprovalPrompt prompt, List<Skip> unresolved, boolean isOnTerminal)
+      throws IOException, InterruptedException {
     if (!prompt.run().plan().canApply()) {
       return finish(prompt.report(), unwritten(prompt, unresolved));
     }

@@ -44,9 +44,13 @@ public final class HostConfirmation {
   public static void requireOneOf(List<String> hostNames, String answer)
       throws InvalidInputException {
     if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
-      // Don't include the answer in the message, because the user may have pasted an unseal key.
-      throw refused("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
+      throw wrongName(hostNames);
     }
+  }
+
+  /** The message omits the answer, because the user may have pasted an unseal key. */
+  public static InvalidInputException wrongName(List<String> hostNames) {
+    return refused("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
   }
 
   public static InvalidInputException refused(String problem) {

@@ -6,8 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.approval.Answer;
+import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.approval.Menu;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
@@ -36,34 +38,32 @@ import vaultsnapshot.recovery.write.api.HeldVersion;
  * Offers to roll one KV v2 secret back to a version that the running cluster still has. This needs
  * no unseal keys, because the snapshot isn't decrypted.
  */
-final class HeldVersionOffer {
+record HeldVersionOffer(
+    SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
   private static final String QUESTION = "Apply? [y/N] ";
 
-  private final SnapshotRecovery recovery;
-  private final TemporarySnapshot file;
-  private final Instant takenAt;
-  private RecoveryRequest request;
+  sealed interface Outcome {}
 
-  HeldVersionOffer(
-      SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
-    this.recovery = recovery;
-    this.request = request;
-    this.file = file;
-    this.takenAt = takenAt;
-  }
+  record Ended(RunResult result) implements Outcome {}
 
-  /** Returns the request, with any fields that the user chose before declining the offer. */
-  RecoveryRequest request() {
-    return request;
+  /**
+   * No version was offered, or the user prefers a snapshot.
+   *
+   * @param request the request, with any fields that the user has chosen
+   */
+  record NeedsKeys(RecoveryRequest request, Optional<Answer.Older> older) implements Outcome {}
+
+  HeldVersionOffer with(RecoveryRequest other) {
+    return new HeldVersionOffer(recovery, other, file, takenAt);
   }
 
   /**
    * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
-   * Returns the result, or nothing if no version is offered or the user declines.
    */
-  Optional<RunResult> offer(OlderOption older) throws IOException, InterruptedException {
+  Outcome offer(Optional<Choice> older) throws IOException, InterruptedException {
+    NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
     if (!recovery.execution().allows(Question.HELD_VERSION) || request.typed().paths().isEmpty()) {
-      return Optional.empty();
+      return needsKeys;
     }
     Optional<HeldVersion> held = find();
     Optional<WritePlan> write =
@@ -71,39 +71,35 @@ final class HeldVersionOffer {
             ? Optional.empty()
             : Task.unlessRefused(() -> plan(held.get())).orElse(Optional.empty());
     if (write.isEmpty()) {
-      return Optional.empty();
+      return needsKeys;
     }
     PlanExecution execution = recovery.execution();
     SingleSecret secret = SingleSecret.of(held.orElseThrow().owner());
-    SecretMenu menu =
-        new SecretMenu(
-            execution,
-            Optional.of(secret).filter(_ -> request.isForOneItem()),
-            request.withLive(held.orElseThrow().version()));
     Plan plan =
         write
             .get()
             .plan()
             .withNotices(
                 request.choice().hasFields() ? List.of(held.orElseThrow().caveat()) : List.of());
-    PlanReport report = execution.withBackup(report(plan)).withHints(menu.offerFor(plan));
-    show(report, choices(older, menu));
-    String answer = ask(older, menu);
-    if (menu.withFields().isPresent()) {
-      request = request.withFields(menu.withFields().get().choice().fields());
-      return offer(older);
-    }
-    if (menu.withVersion().isPresent()) {
-      return Optional.of(
-          new VersionRecovery(recovery, secret, Optional.empty())
-              .recover(menu.withVersion().get()));
-    }
-    if (answer.matches("(?i)q|quit")) {
-      return Optional.of(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
-    }
-    return answer.matches("(?i)y|yes")
-        ? Optional.of(execution.apply(write.get(), report))
-        : Optional.empty();
+    SecretMenu.Offer offer =
+        new SecretMenu(
+                execution,
+                Optional.of(secret).filter(_ -> request.isForOneItem()),
+                request.withLive(held.orElseThrow().version()))
+            .offerFor(plan)
+            .and(older);
+    PlanReport report = execution.withBackup(report(plan)).withHints(offer.hints());
+    return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
+      case Answer.Fields fields -> with(request.withFields(fields.names())).offer(older);
+      case Answer.Version version ->
+          new Ended(
+              new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
+      case Answer.Older search -> new NeedsKeys(request, Optional.of(search));
+      case Answer.Plain.YES -> new Ended(execution.apply(write.get(), report));
+      case Answer.Plain.NO, Answer.Plain.MISTYPED -> needsKeys;
+      case Answer.Plain _ ->
+          new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
+    };
   }
 
   /** Returns nothing if only the snapshot can provide the exact value. */
@@ -120,19 +116,20 @@ final class HeldVersionOffer {
     return Optional.of(run.writes()).filter(_ -> isExact && run.plan().canApply());
   }
 
-  private String choices(OlderOption older, SecretMenu menu) {
+  private String choices(String options) {
     return "Answer y to %s this version, or n to decrypt the snapshot and recover from that instead."
             .formatted(request.choice().hasFields() ? "take these fields from" : "roll back to")
-        + (older.isOffered()
+        + (options.contains("[o]")
             ? " If the damage is older, type o for [o]lder snapshots, or o 6h to start six hours ago."
             : "")
         + "\nOptions: "
-        + (menu.offersFields() ? "[f]ields to recover only some, " : "")
-        + (menu.labels().isEmpty() ? "" : "[v]ersions to choose another, ")
+        + (options.contains("[f]") ? "[f]ields to recover only some, " : "")
+        + (!options.contains("[v]") ? "" : "[v]ersions to choose another, ")
         + "[q]uit";
   }
 
-  private void show(PlanReport report, String choices) {
+  private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
+    String choices = choices(menu.options());
     CommandContext context = recovery.context();
     List<Line> plan =
         PlanRenderer.of(report, context, context.placement().withoutDetails()).complete();
@@ -142,15 +139,7 @@ final class HeldVersionOffer {
       context.printLines(recap.lines());
     }
     context.print(choices);
-  }
-
-  private String ask(OlderOption older, SecretMenu menu) throws IOException, InterruptedException {
-    String answer;
-    do {
-      answer = recovery.context().askForLine(QUESTION, "yes or no");
-    } while ((older.matches(answer) && !older.choose(answer))
-        || (menu.matches(answer) && !menu.choose(answer)));
-    return answer;
+    return menu.askOnce(() -> context.askForLine(QUESTION, "yes or no"));
   }
 
   /**

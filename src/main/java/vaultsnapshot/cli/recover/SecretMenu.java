@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.approval.Answer;
+import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.Interaction;
-import vaultsnapshot.cli.approval.OtherPlans;
+import vaultsnapshot.cli.approval.Menu;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -18,19 +21,19 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 
-/**
- * The choices {@code [f]ields} and {@code [v]ersions} for a single KV secret. An instance serves
- * one prompt, and remembers what the user chose.
- */
-final class SecretMenu implements OtherPlans {
+/** The menu choices that select fields or a version of a single KV secret. */
+final class SecretMenu {
+
+  /** The choices that fit a plan, and the hints that point to them. */
+  record Offer(List<Choice> choices, List<Hint> hints) {
+    Offer and(Optional<Choice> older) {
+      return new Offer(Stream.concat(choices.stream(), older.stream()).toList(), hints);
+    }
+  }
 
   private final PlanExecution execution;
   private final Optional<SingleSecret> secret;
   private final RecoveryRequest request;
-  private boolean offersFields;
-  private boolean offersVersions;
-  private Optional<RecoveryRequest> withFields = Optional.empty();
-  private Optional<RecoveryRequest> withVersion = Optional.empty();
 
   /** Creates a menu that stays empty without a secret, or in a script. */
   SecretMenu(PlanExecution execution, Optional<SingleSecret> secret, RecoveryRequest request) {
@@ -39,22 +42,25 @@ final class SecretMenu implements OtherPlans {
     this.request = request;
   }
 
-  /**
-   * Offers the choices that fit a plan, and returns the hints that point to them. Sends no request.
-   */
-  List<Hint> offerFor(Plan plan) throws IOException, InterruptedException {
+  Offer offerFor(Plan plan) throws IOException, InterruptedException {
     if (secret.isEmpty() || plan.changes().isEmpty()) {
-      return List.of();
+      return new Offer(List.of(), List.of());
     }
     PlannedChange change = plan.changes().getFirst();
     boolean skipsVersions =
         change.has(SideEffect.REVERTS_WRITES) || change.has(SideEffect.HAS_LATER_VERSIONS);
-    offersFields = change.has(SideEffect.KEEPS_VERSION) || change.has(SideEffect.LOSES_VALUE);
-    offersVersions =
-        skipsVersions
-            || change.has(SideEffect.KEEPS_VERSION)
-            || request.choice().liveVersion().isPresent()
-            || secret.get().countStoredVersions() > 1;
+    boolean offersFields =
+        change.has(SideEffect.KEEPS_VERSION) || change.has(SideEffect.LOSES_VALUE);
+    List<Choice> choices = new ArrayList<>();
+    if (offersFields) {
+      choices.add(choice("[f]ields", "f|fields?", this::chooseFields));
+    }
+    if (skipsVersions
+        || change.has(SideEffect.KEEPS_VERSION)
+        || request.choice().liveVersion().isPresent()
+        || secret.get().countStoredVersions() > 1) {
+      choices.add(versions());
+    }
     List<Hint> hints = new ArrayList<>();
     if (skipsVersions) {
       hints.add(
@@ -70,7 +76,7 @@ final class SecretMenu implements OtherPlans {
     if (offersFields && !request.choice().isMade() && LaterEdits.changesLabels(change)) {
       hints.add(Hint.ofPlan("To keep the current custom_metadata, type f and choose the fields."));
     }
-    return hints;
+    return new Offer(choices, hints);
   }
 
   private static boolean has(PlannedChange change, FieldDiff.Edit edit) {
@@ -78,22 +84,18 @@ final class SecretMenu implements OtherPlans {
         .anyMatch(field -> field instanceof FieldDiff.Sensitive value && value.edit() == edit);
   }
 
-  /** Asks whether to search older snapshots. Choosing a version instead counts as no. */
-  boolean confirmsSearch(String question) throws IOException, InterruptedException {
+  /** Asks whether to search older snapshots, and offers the secret's versions instead. */
+  Answer askToSearch(String question) throws IOException, InterruptedException {
     CommandContext context = execution.context();
-    int versions = countVersions();
-    offersVersions = versions > 1;
-    if (!offersVersions) {
-      return context.confirms(question);
+    int count = countVersions();
+    if (count < 2) {
+      return context.confirms(question) ? Answer.Plain.YES : Answer.Plain.NO;
     }
     context.print(
         "This secret has %d versions. Type v to see what each changed, and choose one."
-            .formatted(versions));
-    String answer;
-    do {
-      answer = context.askForLine(question + " [y/N] ", "yes or no");
-    } while (matches(answer) && !choose(answer));
-    return answer.matches("(?i)y|yes");
+            .formatted(count));
+    return new Menu(context, List.of(versions()))
+        .askOnce(() -> context.askForLine(question + " [y/N] ", "yes or no"));
   }
 
   private int countVersions() throws IOException, InterruptedException {
@@ -111,66 +113,43 @@ final class SecretMenu implements OtherPlans {
     }
   }
 
-  @Override
-  public List<String> labels() {
-    List<String> labels = new ArrayList<>();
-    if (offersFields) {
-      labels.add("[f]ields");
-    }
-    if (offersVersions) {
-      labels.add("[v]ersions");
-    }
-    return labels;
+  private Choice versions() {
+    return choice("[v]ersions", "v|versions?", this::chooseVersion);
   }
 
-  boolean offersFields() {
-    return offersFields;
+  private Optional<Answer> chooseVersion(String typed) throws IOException, InterruptedException {
+    return new VersionPicker(execution.context(), secret.orElseThrow().history(), request)
+        .ask(typed)
+        .map(Answer.Version::new);
   }
 
-  @Override
-  public boolean matches(String answer) {
-    return meansFields(answer) || (offersVersions && answer.matches("(?is)(v|versions?)(\\s.*)?"));
+  private Optional<Answer> chooseFields(String typed) throws IOException, InterruptedException {
+    List<String> names = fieldPicker().ask(typed);
+    return names.isEmpty() ? Optional.empty() : Optional.of(new Answer.Fields(names));
   }
 
-  private boolean meansFields(String answer) {
-    return offersFields && answer.matches("(?is)(f|fields?)(\\s.*)?");
+  private FieldPicker fieldPicker() throws IOException, InterruptedException {
+    return new FieldPicker(execution.context(), secret.orElseThrow().editsFor(request));
   }
 
-  @Override
-  public boolean choose(String answer) throws IOException, InterruptedException {
-    CommandContext context = execution.context();
-    String typed = answer.replaceFirst("\\S+", "").strip();
-    try {
-      if (meansFields(answer)) {
-        List<String> fields =
-            new FieldPicker(context, secret.orElseThrow().editsFor(request)).ask(typed);
-        withFields = fields.isEmpty() ? Optional.empty() : Optional.of(request.withFields(fields));
-      } else {
-        withVersion =
-            new VersionPicker(context, secret.orElseThrow().history(), request).ask(typed);
-      }
-    } catch (InputEndedException ended) {
-      throw ended;
-    } catch (ExplainedException unreadable) {
-      // Starting over would mean entering the unseal keys again.
-      context.warn(Failures.message(unreadable));
-    }
-    context.print("");
-    return isChosen();
-  }
-
-  @Override
-  public boolean isChosen() {
-    return withFields.isPresent() || withVersion.isPresent();
-  }
-
-  /** Returns the request with the fields that the user chose. */
-  Optional<RecoveryRequest> withFields() {
-    return withFields;
-  }
-
-  /** Returns the request for the version that the user chose. */
-  Optional<RecoveryRequest> withVersion() {
-    return withVersion;
+  /**
+   * A failed read returns to the prompt, because starting over would need the unseal keys again.
+   */
+  private Choice choice(String label, String words, Choice.Action action) {
+    return new Choice(
+        label,
+        words,
+        argument -> {
+          Optional<Answer> answer = Optional.empty();
+          try {
+            answer = action.run(argument);
+          } catch (InputEndedException ended) {
+            throw ended;
+          } catch (ExplainedException unreadable) {
+            execution.context().warn(Failures.message(unreadable));
+          }
+          execution.context().print("");
+          return answer;
+        });
   }
 }

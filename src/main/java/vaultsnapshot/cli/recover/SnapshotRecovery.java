@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
+import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.Review;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
@@ -44,7 +46,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
  */
 record SnapshotRecovery(
     PlanExecution execution, PlanReport.Cluster target, CurrentClusterReader cluster) {
-  /** A plan as it stood after any exclusions at the approval prompt, and its result. */
+  /** A plan that has ended, and its result. */
   record Outcome(RecoverRun run, PlanReport report, RunResult result) {
     /**
      * Returns whether the user declined the plan, or a problem must be fixed before anything can be
@@ -77,6 +79,13 @@ record SnapshotRecovery(
       return run.details().absent().stream()
           .filter(path -> stillWanted.contains(new FullPath(path.path())))
           .toList();
+    }
+  }
+
+  /** A plan as it stood after any exclusions at the approval prompt, and what became of it. */
+  record Shown(PreparedRecover plan, Review review) {
+    Outcome with(RunResult result) {
+      return new Outcome(plan.planned(), plan.report(Optional.empty()), result);
     }
   }
 
@@ -117,9 +126,9 @@ record SnapshotRecovery(
   }
 
   /** Shows a plan, asks for approval, and applies it. */
-  Outcome recover(
+  Shown recover(
       SnapshotPlan planned,
-      OlderOption older,
+      Optional<Choice> older,
       SecretMenu menu,
       DeclinedPlans declined,
       LaterEdits laterEdits,
@@ -128,20 +137,21 @@ record SnapshotRecovery(
     SnapshotPlan offered = planned.with(withOptions(planned.run()));
     // With more options, the plan may have needed the cluster's keys.
     compareKeys(offered.opened());
-    PreparedRecover prepared = prepare(offered, older.isOffered(), declined, laterEdits, hints);
-    RunResult result;
+    PreparedRecover prepared = prepare(offered, older.isPresent(), declined, laterEdits, hints);
+    Review review;
     if (execution.saved().isPresent()) {
-      result = execution.run(prepared);
+      review = new Review.Ended(execution.run(prepared));
     } else {
-      ApprovalPrompt prompt = execution.promptFor(prepared, older);
-      prompt.offer(menu, menu.offerFor(prepared.plan()));
-      result = execution.run(prompt);
+      ApprovalPrompt prompt = execution.promptFor(prepared);
+      SecretMenu.Offer offer = menu.offerFor(prepared.plan()).and(older);
+      prompt.offer(offer.choices(), offer.hints());
+      review = execution.review(prompt);
       prepared = (PreparedRecover) prompt.run();
     }
-    if (older.chosen().isEmpty()) {
+    if (!(review instanceof Answer.Older)) {
       cluster.forget();
     }
-    return new Outcome(prepared.planned(), prepared.report(Optional.empty()), result);
+    return new Shown(prepared, review);
   }
 
   /**
@@ -150,8 +160,7 @@ record SnapshotRecovery(
    */
   ApprovalPrompt viewOf(SnapshotPlan empty) throws IOException, InterruptedException {
     return execution.promptFor(
-        prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE, List.of()),
-        OlderOption.none(context()));
+        prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE, List.of()));
   }
 
   /** Returns the text of a notice from a plan that isn't shown. */

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
-import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PreparedRun;
+import vaultsnapshot.cli.approval.Review;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
@@ -53,29 +54,34 @@ final class VersionRecovery {
    */
   RunResult recover(RecoveryRequest request) throws IOException, InterruptedException {
     SecretMenu menu = new SecretMenu(recovery.execution(), Optional.of(secret), request);
-    RunResult result =
+    Review review =
         request.choice().liveVersion().isPresent()
             ? fromCluster(request, menu)
             : fromSnapshot(request, menu);
-    Optional<RecoveryRequest> next = menu.withVersion().or(menu::withFields);
-    return next.isPresent() ? recover(next.get()) : result;
+    return switch (review) {
+      case Review.Ended ended -> ended.result();
+      case Answer.Fields fields -> recover(request.withFields(fields.names()));
+      case Answer.Version version -> recover(version.request());
+      case Answer.Older _ -> throw new IllegalStateException("No search was offered");
+    };
   }
 
-  private RunResult fromCluster(RecoveryRequest request, SecretMenu menu)
+  private Review fromCluster(RecoveryRequest request, SecretMenu menu)
       throws IOException, InterruptedException {
     PlanExecution execution = recovery.execution();
     SecretInCluster live = secret.live().orElseThrow();
     PreparedRun prepared =
         new PreparedLiveVersion(recovery, LiveVersionRun.planFor(request.at(live.path()), live));
     if (execution.saved().isPresent()) {
-      return execution.run(prepared);
+      return new Review.Ended(execution.run(prepared));
     }
-    ApprovalPrompt prompt = execution.promptFor(prepared, OlderOption.none(recovery.context()));
-    prompt.offer(menu, menu.offerFor(prepared.plan()));
-    return execution.run(prompt);
+    ApprovalPrompt prompt = execution.promptFor(prepared);
+    SecretMenu.Offer offer = menu.offerFor(prepared.plan());
+    prompt.offer(offer.choices(), offer.hints());
+    return execution.review(prompt);
   }
 
-  private RunResult fromSnapshot(RecoveryRequest request, SecretMenu menu)
+  private Review fromSnapshot(RecoveryRequest request, SecretMenu menu)
       throws IOException, InterruptedException {
     SnapshotPlan seen = snapshot.orElseThrow();
     Hint source =
@@ -84,11 +90,11 @@ final class VersionRecovery {
     return recovery
         .recover(
             recovery.plan(request, PathsLeftOut.NOTHING, seen.opened(), seen.origin()),
-            OlderOption.none(recovery.context()),
+            Optional.empty(),
             menu,
             new DeclinedPlans(),
             LaterEdits.NONE,
             List.of(source))
-        .result();
+        .review();
   }
 }

@@ -1,0 +1,47 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+
+/** What the user has decided at a {@link Menu}. */
+public sealed interface Answer {
+
+  /** An answer without arguments. */
+  enum Plain implements Answer {
+    YES,
+    NO,
+    QUIT,
+    /** The user has typed too many invalid answers in a row. */
+    MISTYPED,
+    /** The user has excluded paths, and the narrowed plan needs its own answer. */
+    NARROWED
+  }
+
+  /** The user wants to see another plan instead. */
+  sealed interface OtherPlan extends Answer, Review {}
+
+  /**
+   * The user wants to search these snapshots.
+   *
+   * @param hasTime whether the user typed the time at which they start
+   */
+  record Older(OlderSnapshots snapshots, boolean hasTime) implements OtherPlan {
+
+    /** Returns the snapshot that {@code --snapshot} would select for the typed time. */
+    public Optional<SnapshotHistory.Entry> atTypedTime() throws IOException, InterruptedException {
+      return hasTime
+          ? snapshots.newestFirst().stream().filter(entry -> !entry.beforeRestore()).findFirst()
+          : Optional.empty();
+    }
+  }
+
+  /** The user wants only these fields of a KV secret. */
+  record Fields(List<String> names) implements OtherPlan {}
+
+  /** The user wants the version of a KV secret that this request selects. */
+  record Version(RecoveryRequest request) implements OtherPlan {}
+}

@@ -1,0 +1,28 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * One option of a {@link Menu}.
+ *
+ * @param label the text in the list of options, such as {@code [d]etails}
+ * @param words a regular expression for the first word of an answer that selects this option
+ */
+public record Choice(String label, String words, Action action) {
+
+  /** What an option does. */
+  @FunctionalInterface
+  public interface Action {
+    /**
+     * Returns the user's decision, or nothing if the menu must ask again.
+     *
+     * @param argument the rest of the answer, such as the time in {@code o 6h}
+     */
+    Optional<Answer> run(String argument) throws IOException, InterruptedException;
+  }
+
+  boolean matches(String answer) {
+    return answer.matches("(?is)(" + words + ")(\\s.*)?");
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.tasks.Task;
+
+/** Reads answers on a terminal, and runs the offered choices until the user has decided. */
+public record Menu(CommandContext context, List<Choice> choices) {
+
+  /**
+   * How many invalid answers in a row end the prompt. Retries are allowed because starting over
+   * after a typo would mean entering the unseal keys again.
+   */
+  private static final int ATTEMPTS = 3;
+
+  /** Returns the line that lists the choices. */
+  public String options() {
+    return choices.stream()
+        .map(choice -> choice.label() + ", ")
+        .collect(Collectors.joining("", "Options: ", "[q]uit"));
+  }
+
+  /**
+   * Asks for yes or no. Enter means no.
+   *
+   * @param question prints the question, and returns the line that the user types
+   */
+  public Answer askYesOrNo(Task<String> question) throws IOException, InterruptedException {
+    return ask(
+        question,
+        List.of("y", "yes"),
+        List.of("n", "no", ""),
+        "Type y, n, or one of the options.",
+        ATTEMPTS);
+  }
+
+  /** Asks for yes or no, and gives up after the first invalid answer. */
+  public Answer askOnce(Task<String> question) throws IOException, InterruptedException {
+    return ask(question, List.of("y", "yes"), List.of("n", "no", ""), "", 1);
+  }
+
+  /** Asks for one of a cluster's host names, which means yes. */
+  Answer askForHost(Task<String> question, List<String> hostNames)
+      throws IOException, InterruptedException {
+    return ask(
+        question,
+        hostNames,
+        List.of("n", "no"),
+        "That doesn't match. Type the host name shown in the prompt, or q to quit.",
+        ATTEMPTS);
+  }
+
+  private Answer ask(
+      Task<String> question, List<String> yes, List<String> no, String correction, int attempts)
+      throws IOException, InterruptedException {
+    int mistakes = 0;
+    while (true) {
+      String typed = question.run();
+      if (yes.stream().anyMatch(typed::equalsIgnoreCase)) {
+        return Answer.Plain.YES;
+      }
+      if (no.stream().anyMatch(typed::equalsIgnoreCase)) {
+        return Answer.Plain.NO;
+      }
+      if (typed.matches("(?i)q|quit")) {
+        return Answer.Plain.QUIT;
+      }
+      Optional<Choice> choice = choices.stream().filter(each -> each.matches(typed)).findFirst();
+      if (choice.isPresent()) {
+        Optional<Answer> answer = choice.get().action().run(typed.replaceFirst("\\S+", "").strip());
+        if (answer.isPresent()) {
+          return answer.get();
+        }
+        mistakes = 0;
+      } else if (++mistakes < attempts) {
+        // Don't print the answer, because the user may have pasted an unseal key.
+        context.warn(correction);
+      } else {
+        return Answer.Plain.MISTYPED;
+      }
+    }
+  }
+}
