@@ -75,6 +75,10 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
   }
 
   private static Optional<String> shorterLifetime(JsonObject own, JsonObject engine) {
+    // An engine stores any negative duration as -1s, which also turns off its secrets' own expiry.
+    if (Json.text(engine, "delete_version_after").equals(Optional.of("-1s"))) {
+      return Optional.empty();
+    }
     return Stream.of(own, engine)
         .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
         .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
