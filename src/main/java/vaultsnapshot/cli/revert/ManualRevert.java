@@ -178,7 +178,8 @@ final class ManualRevert {
             undo.orElseGet(() -> rollbacks(confirmed::contains)),
             deletions(confirmed::contains)),
         undo.isPresent() ? List.of() : otherValues(sent::contains, confirmed::contains),
-        otherAccess(sent::contains, confirmed::contains));
+        otherAccess(sent::contains, confirmed::contains),
+        created(sent::contains));
   }
 
   /** Returns the instructions for the whole plan, except to delete what it may never create. */
@@ -186,7 +187,8 @@ final class ManualRevert {
     return new RevertInstructions(
         List.of(destructions(_ -> true), undo.orElseGet(() -> rollbacks(_ -> true))),
         undo.isPresent() ? List.of() : otherValues(_ -> true, _ -> true),
-        otherAccess(_ -> true, _ -> false));
+        otherAccess(_ -> true, _ -> false),
+        created(_ -> true));
   }
 
   boolean createsLogins() {
@@ -228,13 +230,24 @@ final class ManualRevert {
       Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
     return changes(mayBeWritten)
         .filter(change -> change.access().isPresent())
-        .filter(change ->
-            change.action() == PlannedChange.Action.CREATE || change.has(SideEffect.WHOLE_MOUNT))
+        .filter(ManualRevert::creates)
         .filter(change -> !isWritten.test(change.path()) || deletion(change).isEmpty())
         .map(change ->
             new RevertInstructions.Access(
                 report.suggestions().path(change.path()), mayDeny(change)))
         .toList();
+  }
+
+  /** Returns what the run may have created, apart from access. */
+  private List<String> created(Predicate<FullPath> mayBeWritten) {
+    return changes(mayBeWritten)
+        .filter(change -> creates(change) && change.access().isEmpty())
+        .map(change -> report.suggestions().path(change.path()))
+        .toList();
+  }
+
+  private static boolean creates(PlannedChange change) {
+    return change.action() == PlannedChange.Action.CREATE || change.has(SideEffect.WHOLE_MOUNT);
   }
 
   private boolean mayDeny(PlannedChange change) {

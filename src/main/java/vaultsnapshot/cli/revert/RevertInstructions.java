@@ -13,9 +13,13 @@ import vaultsnapshot.core.errors.Problems;
  * @param otherValues the overwritten KV secrets for which no step has a command, with their former
  *     versions
  * @param otherAccess the created access for which no step has a command
+ * @param created the other created items and mounts, which no step deletes
  */
 record RevertInstructions(
-    List<RevertStep> steps, List<String> otherValues, List<Access> otherAccess) {
+    List<RevertStep> steps,
+    List<String> otherValues,
+    List<Access> otherAccess,
+    List<String> created) {
   static final String CLUSTER = "Cluster ID: ";
   static final String STARTED = "Started: ";
   static final String PATHS = "Planned paths: ";
@@ -61,8 +65,14 @@ record RevertInstructions(
     }
     if (!otherValues.isEmpty()) {
       paragraphs.add(
-          "This run may have overwritten secrets that have no rollback command. If it was a mistake, write their former versions back by hand: "
+          "These secrets have no rollback command. If this run changed them by mistake, write their former versions back by hand: "
               + list.apply(otherValues));
+    }
+    // Without other instructions, nothing suggests that the run can be reverted.
+    if (!created.isEmpty() && isWorthSaving()) {
+      paragraphs.add(
+          "What this run created or undeleted stays after a revert. If the run was a mistake, review these paths: "
+              + list.apply(created));
     }
     if (!otherAccess.isEmpty()) {
       List<String> granting = accessPaths(/* mayDeny= */ false);

@@ -134,9 +134,7 @@ final class FailedWritesIT {
             run(new TestCommandLine(variables), "recover", snapshot, "kv/" + name),
             forwards ? 0 : 3);
 
-    assertThat(output.contains("may have overwritten"))
-        .as(output)
-        .isEqualTo(needsStep && !forwards);
+    assertThat(output.contains("no rollback command")).as(output).isEqualTo(needsStep && !forwards);
     try (Stream<Path> files = Files.walk(state)) {
       assertThat(files.anyMatch(file -> file.endsWith("revert.txt"))).isEqualTo(needsStep);
     }
