@@ -133,8 +133,10 @@ public record TokenCheck(ClusterAccess access) {
   private String namespacePrefixOf(String path) throws IOException, InterruptedException {
     String prefix = "";
     for (String folder : Folders.upFrom(path).reversed()) {
+      String namespace =
+          FullPath.of(access.api().namespace(), folder).text().replaceFirst("/$", "");
       if (folder.equals(path)
-          || access.api().readIfAllowed(folder + "sys/internal/ui/mounts").isEmpty()) {
+          || access.api().in(namespace).readIfAllowed("sys/internal/ui/mounts").isEmpty()) {
         break;
       }
       prefix = folder;

@@ -109,7 +109,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         (openBao
                 ? "Restart and unseal the standbys now, one at a time, so that they don't serve stale data. "
                 : "")
-            + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run: it lists any changes that are still needed.");
+            + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with the same snapshots and --dry-run: it lists any changes that are still needed.");
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;

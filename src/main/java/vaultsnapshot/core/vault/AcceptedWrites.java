@@ -15,6 +15,7 @@ public final class AcceptedWrites {
   private boolean any;
   private boolean anyUnknown;
   private boolean anyInFlight;
+  private boolean anyOutdated;
 
   /**
    * Runs the task, and records the outcome of each {@link DataApi} write or delete on the current
@@ -44,6 +45,23 @@ public final class AcceptedWrites {
    */
   public boolean wasRefusedByGateway() {
     return anyUnknown && !anyInFlight;
+  }
+
+  /** Returns whether a write may still be on its way, for example after a gateway's timeout. */
+  public boolean anyInFlight() {
+    return anyInFlight;
+  }
+
+  /** Returns whether check-and-set has refused a write. */
+  public boolean anyOutdated() {
+    return anyOutdated;
+  }
+
+  static void addOutdated() {
+    AcceptedWrites watching = WATCHING.get();
+    if (watching != null) {
+      watching.anyOutdated = true;
+    }
   }
 
   static void add() {

@@ -246,7 +246,12 @@ public record DataApi(
 
   private VaultResponse change(VaultRequest request) throws VaultException, InterruptedException {
     try {
-      VaultResponse response = requireSuccess(send(request));
+      VaultResponse response = send(request);
+      // Search the body, because redacting a short secret can garble the exception's message.
+      if (response.status() == 400 && response.body().contains("check-and-set")) {
+        AcceptedWrites.addOutdated();
+      }
+      requireSuccess(response);
       AcceptedWrites.add();
       return response;
     } catch (VaultException failure) {
@@ -287,7 +292,16 @@ public record DataApi(
     }
   }
 
-  private static VaultResponse requireSuccess(VaultResponse response) throws VaultException {
+  private VaultResponse requireSuccess(VaultResponse response) throws VaultException {
+    if (response.status() == 503
+        && response.body().contains(VaultErrorHints.SEALED_NAMESPACE)
+        && !namespace.isEmpty()) {
+      throw response.failure(
+          "Unseal the namespace %s%s with its own keys"
+              .formatted(
+                  Printable.shellWord(namespace),
+                  namespace.contains("/") ? ", or its sealed parent," : ""));
+    }
     if (response.status() == 403) {
       throw response.failure(
           response.body().contains("invalid token")

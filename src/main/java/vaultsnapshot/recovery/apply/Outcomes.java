@@ -31,6 +31,7 @@ final class Outcomes {
 
   private final List<FullPath> written = new ArrayList<>();
   private final Map<FullPath, Note> failures = new HashMap<>();
+  private final Map<FullPath, Problem> explanations = new HashMap<>();
   private final Map<FullPath, Remedy> remedies = new HashMap<>();
   private final Set<FullPath> touched = new HashSet<>();
 
@@ -98,6 +99,11 @@ final class Outcomes {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }
 
+  /** Records what else can have changed the items of a failed write, or still can. */
+  synchronized void explain(List<FullPath> paths, Problem explanation) {
+    paths.forEach(path -> explanations.put(path, explanation));
+  }
+
   synchronized boolean hasFailed(FullPath path) {
     return failures.containsKey(path);
   }
@@ -131,11 +137,18 @@ final class Outcomes {
         unverified.containsKey(path)
             ? Problem.STATE_UNKNOWN
             : touched.contains(path) ? Problem.PARTLY_WRITTEN : Problem.UNTOUCHED;
+    Optional<Problem> explanation = Optional.ofNullable(explanations.get(path));
     Optional<Note> remedy =
         Optional.ofNullable(remedies.get(path))
             .filter(each -> each.evenIfUntouched() || state != Problem.UNTOUCHED)
+            // A remedy overwrites or deletes the item, which would lose the other version.
+            .filter(_ -> !explanation.equals(Optional.of(Problem.WRITTEN_MEANWHILE)))
             .map(Remedy::note);
-    return Stream.of(Optional.ofNullable(failures.get(path)), Optional.of(state.note()), remedy)
+    return Stream.of(
+            Optional.ofNullable(failures.get(path)),
+            Optional.of(state.note()),
+            explanation.map(Problem::note),
+            remedy)
         .flatMap(Optional::stream)
         .toList();
   }

@@ -113,12 +113,23 @@ public final class StepWriter {
         accepted.anyUnknown() || error.filter(ExplainedException::canRetry).isPresent();
     Probe.Reading after = readBack(probe, error, wasAccepted, mayLandLate);
     boolean showsEffect = !(after instanceof Probe.Pending);
-    // If Vault accepted a request but the item still has its old state, leave the write's effect
-    // unknown, because the read may have come from a lagging standby.
-    if (showsEffect || !wasAccepted) {
+    boolean isEffectKnown =
+        switch (after) {
+          case Probe.Done _ -> true;
+          // The old state can come from a lagging standby, or precede a write that is on its way.
+          case Probe.Pending _ -> !wasAccepted && !accepted.anyInFlight();
+          // If a proxy sent the write twice, check-and-set may have refused only the second one.
+          case Probe.Changed _ -> wasAccepted || !accepted.anyOutdated();
+        };
+    if (isEffectKnown) {
       outcomes.readBack(items, showsEffect);
     }
     if (!(after instanceof Probe.Done)) {
+      if (accepted.anyInFlight()) {
+        outcomes.explain(items, Problem.MAY_STILL_ARRIVE);
+      } else if (accepted.anyOutdated() && showsEffect) {
+        outcomes.explain(items, Problem.WRITTEN_MEANWHILE);
+      }
       // After Vault's refusal, such as a failed check-and-set, any change is someone else's.
       boolean isRefused = !mayLandLate || (accepted.wasRefusedByGateway() && !showsEffect);
       if (!wasAccepted && isRefused) {

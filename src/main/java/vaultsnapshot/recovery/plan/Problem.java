@@ -76,6 +76,11 @@ public enum Problem implements Note.Code {
    */
   MOUNT_PATH_TAKEN,
   /**
+   * An auth method that must make room has roles or users. The note's paths are those items,
+   * starting with the ones that the snapshot lacks.
+   */
+  DISPLACES_LOGINS,
+  /**
    * The mount's type has changed, which Vault can't revert. The note's values are the old and the
    * current type.
    */
@@ -204,6 +209,10 @@ public enum Problem implements Note.Code {
   UNTOUCHED,
   PARTLY_WRITTEN,
   STATE_UNKNOWN,
+  /** A write got no response from Vault, and may be applied after the run has read the item. */
+  MAY_STILL_ARRIVE,
+  /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
+  WRITTEN_MEANWHILE,
   /**
    * The run created an entity or group but couldn't finish it, so the user must delete it and
    * retry. The note's path is the one to delete.

@@ -226,7 +226,7 @@ record RecoverySteps(
         method -> findings.writes(older.byUuid(method.uuid()).orElse(method).pathText());
     CurrentCluster cluster = pausePlanner.current();
     OwnToken token = new OwnToken(cluster, content.identities(), losesTokens);
-    return Obstacles.find(cluster, content, token, this::isReplaced);
+    return Obstacles.find(older, cluster, content, token, this::isReplaced);
   }
 
   private boolean isReplaced(String path) {

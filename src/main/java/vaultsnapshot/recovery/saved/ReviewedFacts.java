@@ -43,14 +43,15 @@ final class ReviewedFacts {
 
   /**
    * The notes that need no review, because they only say what the current token can't read, how to
-   * type a path, that a scheduled rotation is due, or that a group regains members that it already
-   * had in the snapshot.
+   * type a path, whom a manual step would affect, that a scheduled rotation is due, or that a group
+   * regains members that it already had in the snapshot.
    */
   private static final Set<Note.Code> HARMLESS =
       Set.of(
           Omission.UNREADABLE_LIMITS,
           SideEffect.REGAINS_ALIAS_MEMBERS,
           Problem.PATH_SYNTAX,
+          Problem.DISPLACES_LOGINS,
           SideEffect.OVERDUE_KEY);
 
   /** The notes that need no review, because they only hold back a write that could open access. */

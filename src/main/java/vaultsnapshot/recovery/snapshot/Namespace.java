@@ -23,6 +23,10 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * <p>OpenBao repeats the structure of the whole snapshot below {@code namespaces/UUID/}.
  */
 public final class Namespace {
+  /** What still works in a namespace with its own unseal keys. */
+  public static final String LIVE_VERSION_ADVICE =
+      "For an overwritten KV v2 secret, use 'recover PATH --live-version N', which needs no snapshot.";
+
   public static final String LIST = "core/namespaces/";
 
   /**
@@ -69,8 +73,8 @@ public final class Namespace {
     }
     if (hasOwnKeys(snapshot, folder)) {
       throw new ExplainedException(
-          "The namespace '%s' has its own unseal keys. The CLI can't read such namespaces from a snapshot."
-              .formatted(path));
+          "The namespace '%s' has its own unseal keys. The CLI can't read such namespaces from a snapshot. %s"
+              .formatted(path, LIVE_VERSION_ADVICE));
     }
     return new Namespace(snapshot, path, folder);
   }

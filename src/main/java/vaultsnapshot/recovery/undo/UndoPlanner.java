@@ -34,14 +34,12 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.write.LiveRights;
@@ -276,7 +274,7 @@ public final class UndoPlanner {
       }
     }
     OwnToken token = new OwnToken(cluster, identities, method -> revoking.contains(method.uuid()));
-    return Obstacles.find(cluster, pause, token, replaced::contains);
+    return Obstacles.find(older, cluster, pause, token, replaced::contains);
   }
 
   /**
@@ -325,9 +323,7 @@ public final class UndoPlanner {
   private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
     for (NamespacedMount mount : content.mounts()) {
-      MountConflicts.find(cluster.mounts(), mount, content.movedAside().keySet())
-          .obstacles()
-          .forEach(obstacle -> reasons.add(Problem.ERROR.note(obstacle)));
+      reasons.addAll(Obstacles.atPathOf(mount, older, cluster.mounts(), content));
     }
     return reasons;
   }

@@ -2,7 +2,9 @@ package vaultsnapshot.recovery.write;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -21,6 +23,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
@@ -40,7 +43,11 @@ public final class Obstacles {
    *     namespace
    */
   public static List<Skip> find(
-      CurrentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
+      SnapshotMounts older,
+      CurrentCluster cluster,
+      PauseContent pause,
+      OwnToken token,
+      Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     List<Skip> obstacles = new ArrayList<>();
     BiConsumer<FullPath, Note> add =
@@ -48,9 +55,8 @@ public final class Obstacles {
     for (NamespacedMount mount : pause.mounts()) {
       // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
       // the pause merges the snapshots.
-      MountConflicts.find(cluster.mounts(), mount, pause.movedAside().keySet())
-          .obstacles()
-          .forEach(error -> add.accept(mount.path(), Problem.ERROR.note(error)));
+      atPathOf(mount, older, cluster.mounts(), pause)
+          .forEach(reason -> add.accept(mount.path(), reason));
       RestoredMount.findMissingPlugin(cluster.target().plugins(), mount.entry())
           .ifPresent(reason -> add.accept(mount.path(), reason));
     }
@@ -61,6 +67,41 @@ public final class Obstacles {
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, pause, token, isReplaced))
         .forEach(reason -> add.accept(WritePlan.OWN_TOKEN, reason));
     return obstacles;
+  }
+
+  /** Returns why a mount can't return to its path, and whose logins making room would affect. */
+  public static List<Note> atPathOf(
+      NamespacedMount mount, SnapshotMounts older, SnapshotMounts current, PauseContent pause)
+      throws IOException {
+    List<Note> reasons = new ArrayList<>();
+    MountConflicts.find(current, mount, pause.movedAside().keySet())
+        .obstacles()
+        .forEach(error -> reasons.add(Problem.ERROR.note(error)));
+    if (reasons.isEmpty() || !mount.entry().isAuthMethod()) {
+      return reasons;
+    }
+    List<FullPath> displaced = new ArrayList<>();
+    for (NamespacedMount other : current.all()) {
+      if (other.path().overlaps(mount.path())) {
+        displaced.addAll(loginsOf(current, other));
+      }
+    }
+    if (!displaced.isEmpty()) {
+      // A long list is shortened, so start with the logins that the recovered mount won't have.
+      Set<FullPath> returning = Set.copyOf(loginsOf(older, mount));
+      displaced.sort(Comparator.comparing(returning::contains));
+      reasons.addFirst(Problem.DISPLACES_LOGINS.about(displaced));
+    }
+    return reasons;
+  }
+
+  private static List<FullPath> loginsOf(SnapshotMounts snapshot, NamespacedMount method)
+      throws IOException {
+    return MountItem.allOf(snapshot, method).stream()
+        .filter(each -> !each.isMountsOwn())
+        .map(each -> each.item().path())
+        .sorted()
+        .toList();
   }
 
   /**

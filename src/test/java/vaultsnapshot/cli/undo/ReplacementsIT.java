@@ -193,8 +193,7 @@ final class ReplacementsIT {
     String advice = output(vault.recover(before, path), 3);
     assertThat(mayRead("newcomer")).isTrue();
 
-    String replaced =
-        output(vault.paste(PrintedCommand.allIn(advice).getFirst(), CONFIRM, "--yes"), 0);
+    String replaced = output(vault.paste(PrintedCommand.allIn(advice).get(1), CONFIRM, "--yes"), 0);
 
     assertThat(replaced)
         .contains("members: -newcomer +bob", "policies: -new +old")

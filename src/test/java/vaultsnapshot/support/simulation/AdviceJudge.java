@@ -153,13 +153,20 @@ public record AdviceJudge(
     List<String> faults = new ArrayList<>(findExcess(advice, second));
     if (!second.json().has("changes") || result.exitCode() == 2) {
       faults.add("is refused");
-    } else if (!AFTER_MANUAL_STEP.contains(advice.code()) && !advice.code().equals(SUMMARY)) {
+    } else if (!needsManualStep(advice) && !advice.code().equals(SUMMARY)) {
       faults.addAll(findShortfall(advice, second));
     }
     System.out.printf("Advice for %s: %s%n", advice.code(), faults.isEmpty() ? "works" : faults);
     return faults.isEmpty()
         ? List.of()
         : List.of("%s %s:\n%s%s".formatted(advice, faults, result.out(), result.err()));
+  }
+
+  private static boolean needsManualStep(Advice advice) {
+    boolean followsRename =
+        advice.code().equals("identity-recreated")
+            && !advice.command().arguments().containsAll(List.of("--exact", "--overwrite"));
+    return followsRename || AFTER_MANUAL_STEP.contains(advice.code());
   }
 
   /** The command must do what its sentence says. */

@@ -103,8 +103,11 @@ final class ProblemTexts {
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
-          "This mount is now at %s. It can't move back, because another mount has taken its original path. Move that other mount elsewhere, then retry."
+          "This mount is now at %s. It can't move back, because another mount has taken its original path. Move that other mount elsewhere, then retry. Its clients must then use its new path."
               .formatted(note.paths());
+      case DISPLACES_LOGINS ->
+          "Warning: If you move or disable the current auth method, the credentials of its roles and users may stop working at this path: "
+              + note.firstPaths();
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
               .formatted(note.value(0), note.value(1));
@@ -155,8 +158,10 @@ final class ProblemTexts {
           "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
               .formatted(note.paths());
       case IDENTITY_RECREATED ->
-          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one, and then repeat this command"
+          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one"
               + note.renameIdentity()
+              + "\nThen "
+              + note.suggest().again()
               + "\nTo replace the new one with the original, "
               + note.recover(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
@@ -206,6 +211,9 @@ final class ProblemTexts {
       case UNTOUCHED -> "This run didn't change the item.";
       case PARTLY_WRITTEN -> "The item is partly written.";
       case STATE_UNKNOWN -> "The item's state is unknown: it may have been written.";
+      case MAY_STILL_ARRIVE -> "The write may still arrive.";
+      case WRITTEN_MEANWHILE ->
+          "Another version was written meanwhile. Check the current value before you replace it, because it may be newer work.";
       case DELETE_AND_RETRY ->
           "This run created the item but couldn't finish it, and a second run would skip it. Delete the item, then run 'recover' again:"
               + note.vault("delete", note.paths())

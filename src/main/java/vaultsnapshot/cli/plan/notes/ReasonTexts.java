@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.Namespace;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 public final class ReasonTexts {
@@ -85,7 +86,9 @@ public final class ReasonTexts {
           "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
       case DAMAGED_IN_CLUSTER ->
           "This path can't be compared, because the running cluster has a damaged record there. See docs/recover/damaged-records.md.";
-      case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
+      case OWN_KEYS ->
+          "The namespace has its own unseal keys, so only 'restore' can recover it from a snapshot. "
+              + Namespace.LIVE_VERSION_ADVICE;
       case FIXED_RECORD ->
           "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case INCOMPLETE_ENGINE ->
@@ -199,7 +202,7 @@ public final class ReasonTexts {
       // free, the item can keep its later edits.
       case NAME_TAKEN ->
           note.other().isFolder()
-              ? "To revert it anyway, move or disable %s, and %s"
+              ? "To revert it anyway, move %s, point its clients to the new path, and %s"
                   .formatted(note.paths(), suggest.undoUpToNow(items))
               : "To revert it anyway, rename or delete %s, and %s"
                   .formatted(note.paths(), suggest.undo(items, own -> own));
@@ -213,10 +216,10 @@ public final class ReasonTexts {
       // policy refers to its new ID, so the user must remove those references first.
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
           (WantedPath.of(note.item().text()).isIdentity()
-                  ? "To keep both, rename the new one, and then repeat this command%s\nTo revert it anyway, remove any references to the new one, and "
+                  ? "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
                       .formatted(note.renameIdentity())
                   : note.item().text().matches("(.*/)?auth/.+/")
-                      ? "To revert it anyway, move or disable the new auth method, and "
+                      ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
                       : ANYWAY)
               + suggest.undoUpToNow(items);
       case CYCLE ->

@@ -100,6 +100,16 @@ public record Suggestions(
   }
 
   /**
+   * Returns the end of a sentence that advises repeating a {@code recover}. It names the snapshot,
+   * because the command as typed would start at another one after a search or a new backup.
+   */
+  public String again() {
+    return command(SuggestedCommand::again)
+        .map("run:"::concat)
+        .orElseGet(() -> "repeat your command with " + snapshotOption());
+  }
+
+  /**
    * Returns the end of a sentence that advises repeating the command with another option. If no
    * full command can be suggested, the advice for {@code recover} still names the snapshot, because
    * a second run could otherwise select a newer one.

@@ -17,6 +17,9 @@ public final class VaultErrorHints {
   /** The response of Go's TLS listeners to a request without TLS. */
   static final String PLAIN_REQUEST = "Client sent an HTTP request to an HTTPS server";
 
+  /** OpenBao's error for a request to a sealed namespace, or to one below it. It names neither. */
+  public static final String SEALED_NAMESPACE = "namespace is sealed";
+
   private static final String BODY_LIMIT =
       "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
 
@@ -62,6 +65,7 @@ public final class VaultErrorHints {
           new Hint(
               " exceeds allowed ",
               "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
+          new Hint(SEALED_NAMESPACE, "Unseal the request's namespace with its own keys"),
           new Hint("is sealed", "Unseal the node"),
           new Hint("i/o timeout", READ_TIMEOUT),
           new Hint("unexpected EOF", READ_TIMEOUT),

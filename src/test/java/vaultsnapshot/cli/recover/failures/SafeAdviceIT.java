@@ -1,0 +1,247 @@
+package vaultsnapshot.cli.recover.failures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.FaultyConnection;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Situations in which the usual advice would be untrue, or would do hidden harm. */
+@Tag("both-products")
+final class SafeAdviceIT {
+  @AutoClose private static OperatedCluster vault;
+  private static int tests;
+
+  @AutoClose private final FaultyConnection connection = new FaultyConnection(vault);
+  private final String name = "t" + ++tests;
+  private final String method = "auth/" + name;
+  private final String data = "kv/data/" + name;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    vault.enable("kv", "kv2");
+  }
+
+  private TestCommandLine cliIn(String namespace) {
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_ADDR", "https://127.0.0.1:" + connection.address().getPort());
+    variables.put("VAULT_NAMESPACE", namespace);
+    variables.put("XDG_STATE_HOME", vault.file(name).toString());
+    return new TestCommandLine(variables);
+  }
+
+  private Result repair(String command, String snapshot, String path) {
+    return command.equals("undo")
+        ? vault.undo(cliIn(""), snapshot, "--path", path, "--json")
+        : vault.recover(cliIn(""), snapshot, path, "--overwrite", "--yes", "--json");
+  }
+
+  private String revertFile() throws IOException {
+    try (Stream<Path> files = Files.walk(vault.file(name))) {
+      return Files.readString(
+          files.filter(file -> file.endsWith("revert.txt")).findFirst().orElseThrow());
+    }
+  }
+
+  private static void put(String path, String value) {
+    vault.write(path, "{'data':{'value':'%s'}}", value);
+  }
+
+  private static String get(String path) {
+    return vault.read(path).getAsJsonObject("data").get("value").getAsString();
+  }
+
+  private void enableMethodWithManyRoles() {
+    vault.enable(method, "approle");
+    IntStream.range(0, 12).forEach(number -> vault.write(method + "/role/app" + number, "{}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void recreatedAuthMethodNamesItsRolesBeforeItIsMoved(String command) {
+    enableMethodWithManyRoles();
+    String from = vault.snapshot();
+    vault.delete("sys/" + method);
+    enableMethodWithManyRoles();
+    String to = vault.snapshot();
+    vault.write(method + "/role/payroll", "{}");
+
+    Result blocked =
+        command.equals("undo")
+            ? vault.undo(from, to)
+            : vault.recover(from, method + "/", "--whole");
+
+    assertThat(output(blocked, 3))
+        .containsSubsequence("may stop working", "role/payroll", "role/app0", "vault auth move");
+  }
+
+  @Test
+  void authMethodThatWasRecreatedLaterLeadsToTheSameWarning() {
+    vault.enable(method, "userpass");
+    vault.write(method + "/users/old", "{'password':'old'}");
+    String[] period = vault.around(() -> vault.delete("sys/" + method));
+    vault.enable(method, "userpass");
+    vault.write(method + "/users/newcomer", "{'password':'new'}");
+
+    String conflict = output(vault.undo(period), 3);
+
+    assertThat(conflict).doesNotContain("move or disable");
+    assertThat(output(vault.paste(PrintedCommand.allIn(conflict).getFirst()), 3))
+        .containsSubsequence("may stop working", "users/newcomer", "vault auth move");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kv2, /data/, vault kv rollback", "kv1, /, vault-snapshot undo"})
+  void revertFileListsWhatWasCreated(String type, String prefix, String step) throws IOException {
+    vault.enable(name, type);
+    Stream.of("production/db", "production/payments", "staging/db")
+        .forEach(secret -> put(name + prefix + secret, secret));
+    String staging = name + "/staging/";
+
+    output(
+        vault.recover(
+            cliIn(""), vault.snapshot(), name + "/production/", "--to", staging, "--overwrite"),
+        0);
+
+    assertThat(revertFile()).contains(step);
+    assertThat(revertFile().lines().filter(line -> line.contains("stays")))
+        .singleElement()
+        .asString()
+        .endsWith(": " + staging + "payments");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void writeThatTimedOutMayStillArrive(String command) throws IOException {
+    put(data, "right");
+    String snapshot = vault.snapshot();
+    put(data, "wrong");
+    connection.failAtGateway(504, false);
+
+    Result result = repair(command, snapshot, "kv/" + name);
+
+    assertThat(JsonPlan.of(result, 3).codes("kv/" + name))
+        .contains(Problem.STATE_UNKNOWN)
+        .doesNotContain(Problem.UNTOUCHED);
+    assertThat(result.err()).contains("may still arrive").doesNotContain("may have overwritten");
+    assertThat(revertFile()).contains("kv/" + name + " (version 2)");
+  }
+
+  /** The recovered value is one letter, so redacting it garbles Vault's error. */
+  @ParameterizedTest
+  @CsvSource({"recover, false", "recover, true", "undo, false"})
+  void colleaguesVersionIsNotCalledPartlyWritten(String command, boolean isDeleted) {
+    put(data, "e");
+    String snapshot = vault.snapshot();
+    put(data, "wrong");
+    if (isDeleted) {
+      vault.delete("kv/metadata/" + name);
+    }
+    connection.beforeWrite(data, () -> put(data, "colleague"));
+
+    Result result = repair(command, snapshot, "kv/" + name);
+
+    assertThat(JsonPlan.of(result, 3).codes("kv/" + name))
+        .contains(Problem.STATE_UNKNOWN)
+        .doesNotContain(Problem.PARTLY_WRITTEN, Problem.RETRY_WITH_OVERWRITE);
+    assertThat(result.err()).contains("Another version was written");
+    assertThat(get(data)).isEqualTo("colleague");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void mountThatDisablesExpiryAnnouncesNone(String command) {
+    vault.enable(name, "kv2");
+    vault.write(name + "/config", "{'delete_version_after':'-1s'}");
+    vault.write(name + "/metadata/db", "{'delete_version_after':'1h'}");
+    put(name + "/data/db", "right");
+    String snapshot = vault.snapshot();
+    put(name + "/data/db", "wrong");
+
+    JsonPlan plan = JsonPlan.of(repair(command, snapshot, name + "/"), 0);
+
+    assertThat(vault.read(name + "/data/db").toString()).contains("\"deletion_time\":\"\"");
+    assertThat(plan.written()).containsExactly(name + "/db");
+    assertThat(plan.codes(name + "/db")).doesNotContain(SideEffect.DELETED_AFTER);
+  }
+
+  /** Returns a snapshot from before the namespace's secret {@code kv/db} was overwritten. */
+  private String overwriteInNamespaceWithOwnKeys() {
+    JsonObject seal = Json.of("seal", "seal \"shamir\" {\nshares = 1\nthreshold = 1\n}");
+    JsonObject created = vault.admin().post("sys/namespaces/" + name, seal).data();
+    String key = Json.texts(created, "key_shares").getFirst();
+    vault.write("sys/namespaces/" + name + "/unseal", "{'key':'%s'}", key);
+    vault.write(name + "/sys/mounts/kv", "{'type':'kv-v2'}");
+    Waiting.until("the mount", Duration.ofSeconds(30), () -> vault.has(name + "/kv/config"));
+    put(name + "/kv/data/db", "right");
+    String snapshot = vault.snapshot();
+    put(name + "/kv/data/db", "wrong");
+    return snapshot;
+  }
+
+  private Result recoverFirstVersion(String namespace, String path) {
+    return vault.run(cliIn(namespace), List.of(), "recover", path, "--live-version", "1", "--yes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"recover, false", "recover, true", "undo, false", "undo, true"})
+  @Tag("openbao-only")
+  void namespaceWithOwnKeysIsPointedToItsLiveVersions(String command, boolean isInVariable) {
+    String snapshot = overwriteInNamespaceWithOwnKeys();
+    String namespace = isInVariable ? name : "";
+    String path = (isInVariable ? "" : name + "/") + "kv/db";
+
+    Result refused =
+        command.equals("undo")
+            ? vault.undo(cliIn(namespace), snapshot)
+            : vault.recover(cliIn(namespace), snapshot, path);
+
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.out() + refused.err()).contains("--live-version");
+    output(recoverFirstVersion(namespace, path), 0);
+    assertThat(get(name + "/kv/data/db")).isEqualTo("right");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("openbao-only")
+  void sealedNamespaceIsNamed(boolean isInVariable) {
+    overwriteInNamespaceWithOwnKeys();
+    vault.admin().post("sys/namespaces/" + name + "/seal");
+
+    Result refused =
+        isInVariable
+            ? recoverFirstVersion(name, "kv/db")
+            : recoverFirstVersion("", name + "/kv/db");
+
+    assertThat(output(refused, 3))
+        .contains("Unseal the namespace " + name)
+        .doesNotContain("Unseal the node");
+  }
+}
