@@ -63,43 +63,53 @@ public record PermissionCheck(
 
   private ExplainedException explain(ExplainedException denied)
       throws IOException, InterruptedException {
-    Optional<List<String>> known = Task.unlessRefused(mounts);
-    Map<String, Set<String>> needed = task.rules(known.orElse(List.of()));
-    if (denied instanceof MissingCapability first) {
-      // Also suggest a rule for the exact path that was denied. The token may already have a rule
-      // for that path, which would override the glob in RequiredCapabilities.
-      needed
-          .computeIfAbsent(
-              first.path,
-              _ ->
-                  new LinkedHashSet<>(
-                      needed.getOrDefault(first.path.replaceFirst("[^/]*$", "*"), Set.of())))
-          .add(first.capability);
+    Optional<List<String>> mountPaths = Task.unlessRefused(mounts);
+    Map<String, Set<String>> needed = task.rules(mountPaths.orElse(List.of()));
+    if (denied instanceof MissingCapability lacking) {
+      addExactRule(needed, lacking);
     }
     Map<String, Set<String>> missing =
         Task.unlessRefused(() -> findMissing(cluster, needed)).orElse(Map.of());
     if (missing.isEmpty()) {
       return denied;
     }
-    boolean restores =
-        missing.keySet().stream().anyMatch(path -> path.startsWith(SNAPSHOT))
-            && task != RequiredCapabilities.DIFF;
-    return new ExplainedException(
-        "Your token lacks permissions that this command needs. Add these rules to a new policy, because undo would revert an edit of an existing one:\n%s%s%s%s"
-            .formatted(
-                RequiredCapabilities.policy(missing).indent(2),
-                known.isPresent()
-                    ? ""
-                    : "Your token can't list the mounts, so also add this rule for each one that needs changes:\n"
-                        + RequiredCapabilities.policy(
-                                Map.of("MOUNT/*", RequiredCapabilities.inMount()))
-                            .indent(2),
-                advice(),
-                restores
-                    ? "Warning: The permission to restore snapshots is as powerful as a root token."
-                    : "")
-            .stripTrailing(),
-        denied);
+    StringBuilder message =
+        new StringBuilder(
+            "Your token lacks permissions that this command needs. Add these rules to a new policy, because undo would revert an edit of an existing one:\n");
+    message.append(RequiredCapabilities.policy(missing).indent(2));
+    if (mountPaths.isEmpty()) {
+      message.append(ruleForUnknownMounts());
+    }
+    message.append(advice());
+    if (allowsRestore(missing.keySet())) {
+      message.append(
+          "Warning: The permission to restore snapshots is as powerful as a root token.");
+    }
+    return new ExplainedException(message.toString().stripTrailing(), denied);
+  }
+
+  /**
+   * Adds a rule for the exact path that was denied. The token may already have a rule for that
+   * path, which would override the glob in {@link RequiredCapabilities}.
+   */
+  private static void addExactRule(
+      Map<String, Set<String>> capabilitiesByPath, MissingCapability denied) {
+    String parentGlob = denied.path.substring(0, denied.path.lastIndexOf('/') + 1) + "*";
+    Set<String> ofGlob = capabilitiesByPath.getOrDefault(parentGlob, Set.of());
+    capabilitiesByPath
+        .computeIfAbsent(denied.path, _ -> new LinkedHashSet<>(ofGlob))
+        .add(denied.capability);
+  }
+
+  private static String ruleForUnknownMounts() {
+    return "Your token can't list the mounts, so also add this rule for each one that needs changes:\n"
+        + RequiredCapabilities.policy(Map.of("MOUNT/*", RequiredCapabilities.inMount())).indent(2);
+  }
+
+  /** Taking and restoring a snapshot share a path, but {@code diff} only takes one. */
+  private boolean allowsRestore(Set<String> rulePaths) {
+    return task != RequiredCapabilities.DIFF
+        && rulePaths.stream().anyMatch(path -> path.startsWith(SNAPSHOT));
   }
 
   /**

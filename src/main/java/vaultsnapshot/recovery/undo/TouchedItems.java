@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
@@ -35,6 +36,9 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * each of the three snapshots that are merged.
  */
 final class TouchedItems {
+  /**
+   * The records that the merge compares as an {@link ItemPart}, and never copies from the snapshot.
+   */
   private static final Set<Form> PARTS =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
@@ -42,13 +46,21 @@ final class TouchedItems {
   private final RecordNames olderNames;
 
   /**
-   * The item IDs and storage keys of the changed items that have their own storage records, such as
-   * roles and policies. KV secrets, entities and groups are tracked separately.
+   * The IDs of the changed items that have their own storage records, such as roles and policies.
+   * KV secrets, entities and groups are tracked separately.
    */
-  private final Set<String> items = new HashSet<>();
+  private final Set<String> itemIds = new HashSet<>();
 
+  /** The storage keys at which those items' changes were found. */
+  private final Set<String> itemKeys = new HashSet<>();
+
+  /** The storage prefixes to scan for those items. */
   private final Set<String> itemFolders = new HashSet<>();
+
+  /** The storage keys of the changed records that are only compared, such as {@link #PARTS}. */
   private final Set<String> partKeys = new HashSet<>();
+
+  private final Set<String> auditDevicePrefixes = new HashSet<>();
   private final Set<String> identityFolders = new HashSet<>();
   private boolean hasQuotas;
 
@@ -147,23 +159,32 @@ final class TouchedItems {
     if (form == Form.IDENTITIES) {
       identityFolders.add(source.folder());
     } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
+      // A secret has one ID: its engine's storage prefix, followed by its name.
       String name = ids.iterator().next().substring(source.folder().length());
       secrets.computeIfAbsent(source.folder(), _ -> new HashMap<>()).put(name, source);
     } else if (olderNames.canGoBack(source) && !PARTS.contains(form)) {
-      items.addAll(ids);
-      items.add(source.key());
-      // In sys/, scan only the storage prefix of this kind of item, because other prefixes there
-      // can hold millions of tokens and leases.
-      boolean isSystem = source.folder().endsWith("sys/");
-      itemFolders.add(
-          source.storageFolder() + (isSystem ? source.name().replaceFirst("(?s)[/_].*", "") : ""));
+      itemIds.addAll(ids);
+      itemKeys.add(source.key());
+      itemFolders.add(prefixToScan(source));
     } else if (form == Form.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
-      partKeys.add(source.key().replaceFirst("audit/.*", "audit"));
+      auditDevicePrefixes.add(source.key().replaceFirst("audit/.*", "audit"));
     } else if (form != Form.MOUNTS) {
       partKeys.add(source.key());
     }
+  }
+
+  /**
+   * Returns the mount's storage prefix, or in {@code sys/}, which can hold millions of tokens and
+   * leases, a longer one such as {@code sys/policy}.
+   */
+  private static String prefixToScan(RecordName source) {
+    if (!source.folder().endsWith("sys/")) {
+      return source.storageFolder();
+    }
+    String firstWord = source.name().split("[/_]", 2)[0];
+    return source.storageFolder() + firstWord;
   }
 
   /**
@@ -230,12 +251,12 @@ final class TouchedItems {
    * storage key, and all PKI issuers and their private keys, because a CA needs its key.
    */
   private boolean isTouched(String path, RecordName name) {
-    return items.contains(name.key())
+    return itemKeys.contains(name.key())
         || name.type().form().isStoredById()
         || CaRecords.isNeeded(name)
         || (hasQuotas && name.isQuota())
         || policyFolders.stream().anyMatch(name.key()::startsWith)
-        || items.contains(name.folder() + name.itemName() + path.substring(name.path().length()));
+        || itemIds.contains(name.itemId(path.substring(name.path().length())));
   }
 
   private Map<String, ItemPart> readParts(OpenSnapshot snapshot, RecordNames names)
@@ -243,7 +264,7 @@ final class TouchedItems {
     Map<String, ItemPart> parts = new HashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        partKeys,
+        Stream.concat(partKeys.stream(), auditDevicePrefixes.stream()).toList(),
         (key, content) -> {
           RecordName name = names.of(key);
           if (partKeys.contains(key) || name.type().form() == Form.AUDIT_DEVICES) {

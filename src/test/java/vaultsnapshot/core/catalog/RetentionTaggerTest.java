@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.FakeBucket;
@@ -27,6 +28,15 @@ final class RetentionTaggerTest {
 
   /** An hourly snapshot, between two others. */
   private static final String OLD = "prod/20260801T030000Z.snap";
+
+  /** How long hourly, daily, weekly and monthly snapshots are kept. */
+  private static final String RETENTION_DAYS = "2,14,60,400";
+
+  private static final String UNKNOWN_RETENTION_DAYS = "";
+  private static final Map<String, String> NO_METADATA = Map.of();
+
+  /** More refusals than any run has retries. */
+  private static final int ALWAYS = 99;
 
   @TempDir private Path temporary;
   @AutoClose private BackupFixture backup;
@@ -45,10 +55,10 @@ final class RetentionTaggerTest {
 
   @Test
   void snapshotsAndReceiptsAreTaggedWhenTheirDaysAreOver() throws Exception {
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     for (String hour : List.of("03", "04")) {
       put("prod/20261119T" + hour + "0000Z.snap");
-      bucket.put("prod/20261119T" + hour + "0000Z.json", new byte[] {1}, Map.of());
+      bucket.put("prod/20261119T" + hour + "0000Z.json", new byte[] {1}, NO_METADATA);
     }
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(expiring())
@@ -67,11 +77,13 @@ final class RetentionTaggerTest {
   @Test
   void nothingExpiresIfTheDaysOfYesterdayAreUnknown() throws Exception {
     put(OLD);
-    putDays("18", "19", "20");
-    bucket.put(keyOf("2026-11-21"), new byte[] {1}, Map.of());
+    putDailyInNovember(18, 19, 20);
+    bucket.put(keyOf("2026-11-21"), new byte[] {1}, NO_METADATA);
     assertThat(backup.run(BackupFixture.scheduled(NOW)).status()).isEqualTo(ReceiptStatus.STORED);
     assertThat(expiring()).isEmpty();
-    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("")))).tagDue();
+    new RetentionTagger(
+            new SnapshotCatalog(bucket.bucket(FakeBucket.settings(UNKNOWN_RETENTION_DAYS))))
+        .tagDue();
     assertThat(expiring()).isEmpty();
     backup.run(BackupFixture.scheduled("2026-11-23T02:00:00Z"));
     assertThat(expiring()).containsExactly(OLD);
@@ -80,7 +92,7 @@ final class RetentionTaggerTest {
   /** The command line doesn't know RetentionDays, and some people take all backups with it. */
   @Test
   void manualSnapshotsExpireWithoutRetentionDays() throws Exception {
-    putDays("18", "19", "20");
+    putDailyInNovember(18, 19, 20);
     for (String name :
         List.of(
             "0801T050000Z-before-restore",
@@ -91,7 +103,9 @@ final class RetentionTaggerTest {
             "1120T050000Z-a")) {
       put("prod/2026" + name + ".snap");
     }
-    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("")))).tagDue();
+    new RetentionTagger(
+            new SnapshotCatalog(bucket.bucket(FakeBucket.settings(UNKNOWN_RETENTION_DAYS))))
+        .tagDue();
     assertThat(expiring()).containsExactly("prod/20260802T050000Z-a.snap");
   }
 
@@ -99,11 +113,11 @@ final class RetentionTaggerTest {
   void manualSnapshotsShowTheDaysAfterTheScheduleHasEnded() throws Exception {
     put(OLD);
     for (String day : List.of("10", "11", "12")) {
-      bucket.put(keyOf("2026-11-" + day), new byte[] {1}, Map.of());
+      bucket.put(keyOf("2026-11-" + day), new byte[] {1}, NO_METADATA);
     }
     put("prod/20261119T020000Z-a.snap");
     put("prod/20261121T020000Z-a.snap");
-    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("2,14,60,400"))))
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings(RETENTION_DAYS))))
         .tagDue();
     assertThat(expiring()).contains(OLD);
   }
@@ -137,53 +151,79 @@ final class RetentionTaggerTest {
         .isEqualTo("The Raft index decreased from 5000 to 100");
   }
 
-  /** Each row has the metadata of three snapshots in a row, and says which of them expire. */
+  /** One of several consecutive snapshots whose retention period has expired. */
+  private record Neighbor(Map<String, String> metadata, boolean expires) {}
+
+  static Stream<List<Neighbor>> neighbors() {
+    return Stream.of(
+        List.of(expires(cluster("a")), expires(cluster("a")), expires(cluster("a"))),
+        List.of(kept(cluster("a")), kept(cluster("b")), expires(cluster("b"))),
+        List.of(expires(cluster("a")), expires(NO_METADATA), expires(cluster("a"))),
+        List.of(kept(NO_METADATA), kept(Map.of("cluster-change", "marked")), expires(NO_METADATA)),
+        List.of(expires(index(8)), kept(index(8)), kept(index(7))),
+        List.of(expires(index(7)), expires(index(8)), expires(index(8))),
+        // Lambda delivered the first event late.
+        List.of(expires(indexAt(9, "09:00")), expires(indexAt(8, "03:10")), expires(NO_METADATA)),
+        List.of(kept(indexAt(7, "09:00")), kept(indexAt(8, "03:10")), expires(NO_METADATA)));
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "cluster-id=a, cluster-id=a, cluster-id=a, 0 1 2",
-    "cluster-id=a, cluster-id=b, cluster-id=b, 2",
-    "cluster-id=a, none=none, cluster-id=a, 0 1 2",
-    "none=none, cluster-change=marked, none=none, 2",
-    "raft-applied-index=8, raft-applied-index=8, raft-applied-index=7, 0",
-    "raft-applied-index=7, raft-applied-index=8, raft-applied-index=8, 0 1 2",
-    // Lambda delivered the first event late.
-    "raft-applied-index=9 taken-at=2026-08-01T09:00:00Z, raft-applied-index=8 taken-at=2026-08-01T03:10:00Z, none=none, 0 1 2",
-    "raft-applied-index=7 taken-at=2026-08-01T09:00:00Z, raft-applied-index=8 taken-at=2026-08-01T03:10:00Z, none=none, 2"
-  })
-  void neighboursOfAChangeAreKept(String first, String second, String third, String expected)
-      throws Exception {
-    List<String> rows = List.of(first, second, third);
-    for (int i = 0; i < rows.size(); i++) {
-      Map<String, String> metadata =
-          Stream.of(rows.get(i).split(" "))
-              .map(pair -> pair.split("="))
-              .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-      bucket.put(inARow(i), new byte[] {1}, metadata);
+  @MethodSource("neighbors")
+  void neighboursOfAChangeAreKept(List<Neighbor> snapshots) throws Exception {
+    List<String> expected = new ArrayList<>();
+    for (int i = 0; i < snapshots.size(); i++) {
+      bucket.put(consecutiveKey(i), new byte[] {1}, snapshots.get(i).metadata());
+      if (snapshots.get(i).expires()) {
+        expected.add(consecutiveKey(i));
+      }
     }
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     new RetentionTagger(bucket.catalog()).tagDue();
-    assertThat(expiring())
-        .isEqualTo(Stream.of(expected.split(" ")).map(i -> inARow(Integer.parseInt(i))).toList());
+    assertThat(expiring()).isEqualTo(expected);
+  }
+
+  private static Neighbor expires(Map<String, String> metadata) {
+    return new Neighbor(metadata, /* expires= */ true);
+  }
+
+  private static Neighbor kept(Map<String, String> metadata) {
+    return new Neighbor(metadata, /* expires= */ false);
+  }
+
+  private static Map<String, String> cluster(String id) {
+    return Map.of("cluster-id", id);
+  }
+
+  private static Map<String, String> index(int raftIndex) {
+    return Map.of("raft-applied-index", String.valueOf(raftIndex));
+  }
+
+  private static Map<String, String> indexAt(int raftIndex, String timeTaken) {
+    return Map.of(
+        "raft-applied-index",
+        String.valueOf(raftIndex),
+        "taken-at",
+        "2026-08-01T" + timeTaken + ":00Z");
   }
 
   @ParameterizedTest
   @CsvSource({"403, AccessDenied", "404, NoSuchKey"})
   void neighboursOfAnUnreadableSnapshotAreKept(int status, String code) throws Exception {
-    IntStream.range(0, 4).forEach(i -> put(inARow(i)));
-    putDays("18", "19", "20", "21");
-    bucket.refusing(99, "HEAD " + inARow(1) + ".*", status, code);
+    IntStream.range(0, 4).forEach(i -> put(consecutiveKey(i)));
+    putDailyInNovember(18, 19, 20, 21);
+    bucket.refusing(ALWAYS, "HEAD " + consecutiveKey(1) + ".*", status, code);
     new RetentionTagger(bucket.catalog()).tagDue();
-    assertThat(expiring()).containsExactly(inARow(3));
+    assertThat(expiring()).containsExactly(consecutiveKey(3));
   }
 
-  private static String inARow(int number) {
+  private static String consecutiveKey(int number) {
     return "prod/20260801T03" + number + "000Z.snap";
   }
 
   /** Only the backup before a restore contains the data that the restore replaced. */
   @Test
   void manualSnapshotsStayFor90DaysAndThoseBeforeARestoreLonger() throws Exception {
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     for (String label : List.of("a", "before-restore", "c", "d", "e")) {
       put("prod/20260801T020000Z-" + label + ".snap");
     }
@@ -204,7 +244,7 @@ final class RetentionTaggerTest {
   })
   void tagsOfPeopleAndEarlierVersionsStayValid(String before, String after) throws Exception {
     put(OLD);
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     bucket.tag(OLD, Map.of("retention", before));
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(bucket.tags(OLD)).containsEntry("retention", after);
@@ -213,7 +253,7 @@ final class RetentionTaggerTest {
   /** It has only one neighbour to be compared with. */
   @Test
   void oldestSnapshotCanExpire() throws Exception {
-    putDays("18", "19", "20");
+    putDailyInNovember(18, 19, 20);
     for (String time : List.of("0701T05", "1118T05", "1119T05", "1120T05")) {
       put("prod/2026" + time + "0000Z-a.snap");
     }
@@ -223,12 +263,12 @@ final class RetentionTaggerTest {
 
   @Test
   void taggingStopsAfterFiveRefusals() throws Exception {
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     for (int minute = 10; minute < 30; minute++) {
       put("prod/20260801T03" + minute + "00Z.snap");
     }
     String tagging = "PUT .*20260801T03.*snap \\[tagging\\]";
-    bucket.refusing(99, tagging, 403, "AccessDenied");
+    bucket.refusing(ALWAYS, tagging, 403, "AccessDenied");
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(bucket.requests(tagging)).hasSizeBetween(1, 5);
   }
@@ -236,7 +276,7 @@ final class RetentionTaggerTest {
   @Test
   void localRunTagsNothing() throws Exception {
     put(OLD);
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     backup.with("AWS_SAM_LOCAL", "true").run(BackupFixture.scheduled(NOW));
     assertThat(bucket.requests("PUT .*tagging.*")).isEmpty();
     backup.with("AWS_SAM_LOCAL", "").run(BackupFixture.scheduled(NOW));
@@ -246,22 +286,22 @@ final class RetentionTaggerTest {
   @Test
   void backupSucceedsIfTaggingFails() throws Exception {
     put(OLD);
-    putDays("19", "20", "21");
-    bucket.refusing(9, "PUT .*snap \\[tagging\\]", 403, "AccessDenied");
+    putDailyInNovember(19, 20, 21);
+    bucket.refusing(ALWAYS, "PUT .*snap \\[tagging\\]", 403, "AccessDenied");
     assertThat(backup.run(BackupFixture.scheduled(NOW)).status()).isEqualTo(ReceiptStatus.STORED);
     assertThat(backup.log()).contains("Not all old snapshots could be tagged", "PutObjectTagging");
   }
 
   @Test
   void oneRefusedObjectDoesNotStopTheOthers() throws Exception {
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     for (int minute = 10; minute < 15; minute++) {
       put("prod/20261118T03" + minute + "00Z.snap");
     }
     bucket
-        .refusing(99, "HEAD .*20261118T031000Z.snap \\[\\]", 400, "KMS.DisabledException")
-        .refusing(99, "PUT .*20261118T031200Z.json \\[tagging\\]", 405, "MethodNotAllowed")
-        .refusing(99, "PUT .*20261118T031300Z.snap \\[tagging\\]", 500, "InternalError");
+        .refusing(ALWAYS, "HEAD .*20261118T031000Z.snap \\[\\]", 400, "KMS.DisabledException")
+        .refusing(ALWAYS, "PUT .*20261118T031200Z.json \\[tagging\\]", 405, "MethodNotAllowed")
+        .refusing(ALWAYS, "PUT .*20261118T031300Z.snap \\[tagging\\]", 500, "InternalError");
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(backup.log()).contains("Not all old snapshots could be tagged");
     assertThat(expiring())
@@ -288,14 +328,14 @@ final class RetentionTaggerTest {
       put(key);
       bucket.tag(key, Map.of("scan", "clean"));
     }
-    putDays("18", "19", "20", "21");
+    putDailyInNovember(18, 19, 20, 21);
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(keys).allSatisfy(key -> assertThat(bucket.tags(key)).containsOnlyKeys("retention"));
   }
 
   @Test
   void auditRecordExpiresDespiteAVirusScannersTag() throws Exception {
-    Bucket s3 = bucket.bucket(FakeBucket.settings("2,14,60,400"));
+    Bucket s3 = bucket.bucket(FakeBucket.settings(RETENTION_DAYS));
     List<String> records =
         List.of("19700101", "20261119", "20261120", "20261121").stream()
             .map(day -> "prod/audit/" + day + "T000000Z-000.json")
@@ -313,7 +353,7 @@ final class RetentionTaggerTest {
   /** They come from a computer with a wrong clock, or were copied. */
   @Test
   void snapshotsWithNamesInTheFutureDontSupersedeOthers() throws Exception {
-    putDays("19", "20", "21");
+    putDailyInNovember(19, 20, 21);
     for (String year : List.of("2097", "2098", "2099")) {
       put(keyOf(year + "-12-31"));
       bucket.storedAt(keyOf(year + "-12-31"), Instant.parse(NOW));
@@ -332,14 +372,14 @@ final class RetentionTaggerTest {
         .toList();
   }
 
-  private void putDays(String... daysOfNovember) {
-    for (String day : daysOfNovember) {
-      put(keyOf("2026-11-" + day));
+  private void putDailyInNovember(int... days) {
+    for (int day : days) {
+      put(keyOf("2026-11-%02d".formatted(day)));
     }
   }
 
   private void put(String key) {
-    bucket.put(key, new byte[] {1}, Map.of("retention-days", "2,14,60,400"));
+    bucket.put(key, new byte[] {1}, Map.of("retention-days", RETENTION_DAYS));
   }
 
   private static String keyOf(String date) {

@@ -47,6 +47,11 @@ public record RecordName(
     return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
 
+  /** Returns the ID of the item at {@link #path}, followed by a name from the record's content. */
+  public String itemId(String nameInContent) {
+    return folder + itemName() + nameInContent;
+  }
+
   /**
    * Returns a copy with the row for unrecognized records, so that the item's path is the mount path
    * followed by the rest of the storage key.

@@ -89,7 +89,7 @@ public final class RecordReader {
    * read from the record's content.
    */
   private ItemPart below(String name, JsonObject fields) {
-    String id = source.folder() + source.itemName() + name;
+    String id = source.itemId(name);
     return new ItemPart(source, source.type(), id, source.path() + name, fields);
   }
 

@@ -15,10 +15,18 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
 /** What a cluster gets of a recorded snapshot with a database engine, for each purpose. */
 final class DataFilterTest {
-  private static final String ENGINE = "logical/db/";
+  private static final String ROLE = "logical/db/role/app";
   private static final String LEASE = "sys/expire/id/database/creds/app/1";
-  private static final String STATIC_ROLE = ENGINE + "static-role/fixed";
+  private static final String STATIC_ROLE = "logical/db/static-role/fixed";
   private static final String QUOTA = "sys/quotas/rate-limit/db";
+
+  private static final String UNVERSIONED = "";
+  private static final String ACME_PLUGIN = "secret/acme";
+  private static final Engine BUILT_IN_ENGINE = new Engine("database", UNVERSIONED);
+  private static final Plugin.Catalog BUILT_IN_PLUGINS = _ -> Set.of(UNVERSIONED);
+
+  /** What the snapshot has mounted at {@code database/}. */
+  private record Engine(String type, String pluginVersion) {}
 
   private final OpenSnapshot target = OpenableSnapshots.openBao();
   private final RewriteReport report = new RewriteReport();
@@ -29,14 +37,14 @@ final class DataFilterTest {
 
   @Test
   void moveKeepsEverything() throws IOException {
-    filter("database", "", Purpose.MOVE, _ -> Set.of(""));
+    filter(BUILT_IN_ENGINE, Purpose.MOVE, BUILT_IN_PLUGINS);
     assertThat(removed()).isEmpty();
     assertThat(List.of(report.leftOut(), report.tasks(), report.needs())).allMatch(List::isEmpty);
   }
 
   @Test
   void copyCantChangeTheOriginalsDatabaseByItself() throws IOException {
-    filter("database", "", Purpose.COPY, _ -> Set.of(""));
+    filter(BUILT_IN_ENGINE, Purpose.COPY, BUILT_IN_PLUGINS);
     assertThat(removed()).containsExactly(LEASE, STATIC_ROLE);
     assertThat(report.leftOut().toString()).contains("database/creds/", "database/static-roles/");
     assertThat(report.tasks()).singleElement().asString().endsWith(": database/");
@@ -44,22 +52,21 @@ final class DataFilterTest {
 
   @Test
   void isolatedCopyGetsNoEngineThatConnects() throws IOException {
-    filter("database", "", Purpose.ISOLATED, _ -> Set.of(""));
-    assertThat(removed()).containsExactly(ENGINE + "role/app", LEASE, STATIC_ROLE, QUOTA);
+    filter(BUILT_IN_ENGINE, Purpose.ISOLATED, BUILT_IN_PLUGINS);
+    assertThat(removed()).containsExactly(ROLE, LEASE, STATIC_ROLE, QUOTA);
   }
 
   @Test
   void engineWithoutPluginIsLeftOutWithWhatDependsOnIt() throws IOException {
-    filter("acme", "", Purpose.MOVE, name -> name.equals("secret/acme") ? Set.of() : Set.of(""));
-    assertThat(removed()).containsExactly(ENGINE + "role/app", LEASE, STATIC_ROLE, QUOTA);
+    filter(new Engine("acme", UNVERSIONED), Purpose.MOVE, catalogWithAcmeVersions(Set.of()));
+    assertThat(removed()).containsExactly(ROLE, LEASE, STATIC_ROLE, QUOTA);
     assertThat(report.leftOut().toString()).contains("database/ (acme)", QUOTA);
     assertThat(report.tasks()).singleElement().asString().endsWith(": database/creds/app/");
   }
 
   @Test
   void engineWhosePluginHasAnotherVersionIsKeptAndNamed() throws IOException {
-    filter(
-        "acme", "v1.0.0", Purpose.MOVE, name -> Set.of(name.equals("secret/acme") ? "v2.0.0" : ""));
+    filter(new Engine("acme", "v1.0.0"), Purpose.MOVE, catalogWithAcmeVersions(Set.of("v2.0.0")));
     assertThat(removed()).isEmpty();
     assertThat(report.tasks())
         .singleElement()
@@ -69,19 +76,20 @@ final class DataFilterTest {
 
   @Test
   void pinnedVersionOverrulesThatOfTheEngine() throws IOException {
-    added.put(Plugin.PINS + "secret/acme", Json.of("version", "v2.0.0"));
-    filter(
-        "acme", "v1.0.0", Purpose.MOVE, name -> Set.of(name.equals("secret/acme") ? "v1.0.0" : ""));
+    added.put(Plugin.PINS + ACME_PLUGIN, Json.of("version", "v2.0.0"));
+    filter(new Engine("acme", "v1.0.0"), Purpose.MOVE, catalogWithAcmeVersions(Set.of("v1.0.0")));
     assertThat(report.tasks()).singleElement().asString().contains("acme v2.0.0");
   }
 
   private List<String> removed() {
-    return Stream.of(ENGINE + "role/app", LEASE, STATIC_ROLE, QUOTA)
-        .filter(changes::isRemoved)
-        .toList();
+    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(changes::isRemoved).toList();
   }
 
-  private void filter(String type, String version, Purpose purpose, Plugin.Catalog plugins)
+  private static Plugin.Catalog catalogWithAcmeVersions(Set<String> versions) {
+    return name -> name.equals(ACME_PLUGIN) ? versions : BUILT_IN_PLUGINS.versions(name);
+  }
+
+  private void filter(Engine engine, Purpose purpose, Plugin.Catalog targetPlugins)
       throws IOException {
     added.put(
         "core/mounts/db",
@@ -91,19 +99,24 @@ final class DataFilterTest {
             "path",
             "database/",
             "type",
-            type,
+            engine.type(),
             "uuid",
             "db",
             "plugin_version",
-            version));
-    List.of(ENGINE + "role/app", LEASE, STATIC_ROLE).forEach(key -> added.put(key, Json.of()));
+            engine.pluginVersion()));
+    List.of(ROLE, LEASE, STATIC_ROLE).forEach(key -> added.put(key, Json.of()));
     added.put(QUOTA, Json.of("mount_path", "database/"));
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     new RewrittenArchive(target, target, added).writeTo(archive);
     OpenSnapshot snapshot = OpenableSnapshots.sealed(archive.toByteArray()).unsealWith(target);
     changes = new ChangedEntries(snapshot);
     new DataFilter(
-            snapshot, purpose, plugins, changes, report, new Dependents(snapshot, changes, report))
+            snapshot,
+            purpose,
+            targetPlugins,
+            changes,
+            report,
+            new Dependents(snapshot, changes, report))
         .applyFor(target);
   }
 }
