@@ -40,7 +40,7 @@ public record PlannedChange(
     List<FullPath> writtenPaths,
     WriteTimes writeTimes,
     long state,
-    Optional<String> movedContents) {
+    Optional<MountHash> movedContents) {
 
   /** Creates a change that replaces data unless it creates its item. */
   public PlannedChange(
@@ -135,7 +135,7 @@ public record PlannedChange(
     return copy(comparison, notes, writeTimes);
   }
 
-  public PlannedChange movingAside(Optional<String> contents) {
+  public PlannedChange movingAside(Optional<MountHash> contents) {
     return new PlannedChange(
         path,
         action,

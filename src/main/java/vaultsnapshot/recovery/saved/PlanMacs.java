@@ -6,8 +6,11 @@ import com.google.gson.JsonObject;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
@@ -49,14 +52,27 @@ public final class PlanMacs {
   }
 
   public String ofChange(PlannedChange change) {
-    return change
-        .movedContents()
-        .map(contents -> of(change.state() + "+" + contents + " " + change.path().text()))
-        .orElseGet(() -> ofChange(change.path(), change.state()));
+    return withMovedContents(change, MountHash::current);
   }
 
   String ofChange(FullPath path, long state) {
     return of(state + " " + path.text());
+  }
+
+  /** Returns whether this version, or an earlier one, would have saved this MAC for the change. */
+  boolean matches(PlannedChange change, @Nullable String mac) {
+    return ofChange(change).equals(mac)
+        || withMovedContents(change, MountHash::withDeletedVersions).equals(mac)
+        // Up to version 0.11, the MAC didn't cover the contents of a mount that moves aside.
+        || ofChange(change.path(), change.state()).equals(mac);
+  }
+
+  private String withMovedContents(PlannedChange change, Function<MountHash, String> hash) {
+    return change
+        .movedContents()
+        .map(hash)
+        .map(contents -> of(change.state() + "+" + contents + " " + change.path().text()))
+        .orElseGet(() -> ofChange(change.path(), change.state()));
   }
 
   /**

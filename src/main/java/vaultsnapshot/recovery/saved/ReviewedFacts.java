@@ -126,9 +126,7 @@ final class ReviewedFacts {
    */
   private boolean hasListedState(PlannedChange listed, PlannedChange fresh) {
     String mac = saved.macs().get(listed.path());
-    // Up to version 0.11, the MAC didn't cover the contents of a mount that moves aside.
-    boolean isSame =
-        macs.ofChange(fresh).equals(mac) || macs.ofChange(fresh.path(), fresh.state()).equals(mac);
+    boolean isSame = macs.matches(fresh, mac);
     return fresh.has(SideEffect.HAS_NO_VERSION)
         ? (isSame || macs.ofChange(fresh.path(), Difference.MISSING.seen()).equals(mac))
         : (isSame && listed.action() == fresh.action());

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -81,11 +82,17 @@ final class MountContents {
    * Returns a hash of the items and settings, without the fields that the server changes by itself.
    * The MACs of saved plans cover it, so any change to its input outdates them.
    */
-  String hash() {
+  MountHash hash() {
+    // Under delete_version_after, a version becomes deleted without any write.
+    return new MountHash(hashWithout(List.of("deleted_versions")), hashWithout(List.of()));
+  }
+
+  private String hashWithout(List<String> omittedFields) {
     MessageDigest digest = Sha256.newDigest();
     for (ItemPart part : new TreeMap<>(partsById).values()) {
       JsonObject fields = part.fields().deepCopy();
       part.type().fields().ignored().forEach(fields::remove);
+      omittedFields.forEach(fields::remove);
       digest.update(Json.of(part.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
     }
     return HexFormat.of().formatHex(digest.digest());

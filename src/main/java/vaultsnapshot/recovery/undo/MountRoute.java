@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.merge.MountMerge;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -65,7 +66,7 @@ final class MountRoute {
     List<Note> remarks = new ArrayList<>();
     Map<String, String> movedAside = new HashMap<>();
     List<NamespacedMount> replaced = new ArrayList<>();
-    Optional<String> movedContents = Optional.empty();
+    Optional<MountHash> movedContents = Optional.empty();
     if (wanted.successor().isPresent()) {
       NamespacedMount successor = wanted.successor().get().mount();
       difference = difference.createdAgain().seeing(successor.uuid());

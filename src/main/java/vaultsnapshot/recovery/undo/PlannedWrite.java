@@ -5,6 +5,7 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -22,7 +23,7 @@ record PlannedWrite(
     Difference difference,
     PauseContent inPause,
     ReferenceChange references,
-    Optional<String> movedContents) {
+    Optional<MountHash> movedContents) {
 
   PlannedWrite(
       Revert wanted, Difference difference, PauseContent inPause, ReferenceChange references) {

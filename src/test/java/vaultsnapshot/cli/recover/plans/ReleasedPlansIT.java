@@ -34,7 +34,8 @@ import vaultsnapshot.support.servers.Waiting;
  * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
  * state that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved
  * revert. {@code 0.10} has plans of version 0.10.0 that replace a group and a mount, and {@code
- * 0.11} one that moves a secret aside. Never regenerate them.
+ * 0.11} one that moves a secret aside. {@code 0.12} and {@code 0.13} have one that moves a KV v2
+ * secret aside, with three versions of which the first is deleted. Never regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES =
@@ -156,6 +157,30 @@ final class ReleasedPlansIT {
       assertThat(apply("0.10/undo-mount", "--dry-run", 3).codes("swapped/"))
           .contains(Problem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
       assertThat(apply("0.11/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.12/undo-mount", "0.13/undo-mount"})
+    void movedMountIsCurrentUntilItGetsANewVersion(String name) throws IOException {
+      BaoApi root = vault.admin().withToken(keys.rootToken());
+      vault.restore(FIXTURES.resolve("0.12/after.snap").toString(), root);
+      assertThat(apply(name, "--dry-run").changes()).containsOnlyKeys("swapped/");
+
+      root.post("swapped/data/db", Json.of("data", Json.of("value", "later")));
+
+      assertThat(apply(name, "--dry-run", 3).codes("swapped/"))
+          .contains(Problem.CHANGED_SINCE_SAVED);
+    }
+
+    @Test
+    void movedMountIsCurrentAfterAnOldVersionExpires() throws IOException {
+      BaoApi root = vault.admin().withToken(keys.rootToken());
+      vault.restore(FIXTURES.resolve("0.12/after.snap").toString(), root);
+
+      // Like an expiry, this leaves the version with a deletion time in the past.
+      root.post("swapped/delete/db", Json.of("versions", List.of(2)));
+
+      assertThat(apply("0.13/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
     }
 
     @ParameterizedTest

@@ -1,0 +1,15 @@
+package vaultsnapshot.recovery.plan;
+
+/**
+ * The hash of a mount's items and settings. It has no salt, so never print it.
+ *
+ * @param current the hash that new saved plans cover
+ * @param withDeletedVersions the hash that the plans of version 0.12 cover. It changes whenever a
+ *     KV version expires
+ */
+public record MountHash(String current, String withDeletedVersions) {
+  @Override
+  public String toString() {
+    return "MountHash";
+  }
+}
