@@ -29,7 +29,7 @@ import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.ForgedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -149,7 +149,7 @@ final class SnapshotChecksIT {
     Result plan = run("recover " + ALICE + " --overwrite --dry-run --json --snapshot " + ofStaging);
 
     assertThat(JsonPlan.of(plan, ExitCode.SUCCESS).notices())
-        .contains(Notice.MAY_BE_OTHER_CLUSTER.note());
+        .contains(SnapshotWarning.MAY_BE_OTHER_CLUSTER.note());
     assertThat(plan.err()).containsOnlyOnce(UNTIED);
   }
 
@@ -210,7 +210,7 @@ final class SnapshotChecksIT {
         run("%s %s --out %s".formatted(command, store(Source.HISTORY, genuine, replayed), saved)));
 
     JsonPlan plan = JsonPlan.parse(Files.readString(saved));
-    assertThat(plan.notices()).anyMatch(note -> note.is(Notice.RAFT_INDEX_DROPS));
+    assertThat(plan.notices()).anyMatch(note -> note.is(SnapshotWarning.RAFT_INDEX_DROPS));
     assertThat(succeed(run("show " + saved)).out()).contains(INDEX_DROPS);
     assertThat(succeed(run(apply)).out()).contains(INDEX_DROPS);
 

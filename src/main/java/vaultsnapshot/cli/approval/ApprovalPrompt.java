@@ -36,10 +36,10 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.PausePlan;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -122,7 +122,8 @@ public final class ApprovalPrompt {
 
             // Standard error has all warnings of the header but one.
             && plan.notices().stream()
-                .allMatch(notice -> Notice.isInHeader(notice) && !notice.is(Notice.OTHER_CLUSTER));
+                .allMatch(notice ->
+                    SnapshotWarning.includes(notice) && !notice.is(SnapshotWarning.OTHER_CLUSTER));
     if (!foundNothing && (!inputs.options().json() || asks())) {
       List<Line> view = firstView();
       context.printPlan(view);

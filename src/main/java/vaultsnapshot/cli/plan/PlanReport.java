@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -39,7 +39,7 @@ public record PlanReport(
     List<Hint> hints) {
 
   public PlanReport {
-    if (plan.notices().stream().anyMatch(notice -> notice.is(Notice.OTHER_CLUSTER))) {
+    if (plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       suggestions = suggestions.inOtherCluster();
     }
   }

@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -70,7 +71,7 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
     Plan plan = run.plan();
     return run.details().selected().stream().noneMatch(WantedPath::isCopy)
         && !run.request().choice().hasFields()
-        && plan.notices().stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
+        && plan.notices().stream().noneMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
         && (run.details().needsOverwrite()
             || plan.changes().stream()
                 .anyMatch(change -> change.action() == PlannedChange.Action.UPDATE));

@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -119,7 +120,7 @@ record SnapshotRecovery(
             withheld,
             // The planner offers no pause for another cluster's snapshot.
             gate().warningsAbout(opened.file().checks()).stream()
-                .filter(warning -> warning.is(Notice.OTHER_CLUSTER))
+                .filter(warning -> warning.is(SnapshotWarning.OTHER_CLUSTER))
                 .toList());
     compareKeys(opened);
     return new SnapshotPlan(opened, origin, run);

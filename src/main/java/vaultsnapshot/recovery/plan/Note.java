@@ -19,7 +19,8 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
    * The kind of a note. The names of the enum constants appear in the JSON output, so users'
    * scripts depend on them.
    */
-  public sealed interface Code permits SideEffect, Omission, Problem, Notice, MergeSkipReason {
+  public sealed interface Code
+      permits SideEffect, Omission, Problem, Notice, SnapshotWarning, MergeSkipReason {
     String name();
 
     default Note note(Object... values) {

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.Selection;
@@ -185,7 +186,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean couldKeepIds() {
-    return notices.stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
+    return notices.stream().noneMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
         && !plan.withNewIds().isEmpty()
         && !plan.needsPause()
         && !request.may(Permission.EXACT)

@@ -6,12 +6,19 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.Provenance;
 
 /** Compares a decrypted snapshot with the running cluster. */
 final class ClusterCheck {
   private ClusterCheck() {}
+
+  static Finding ofMissingId(OpenSnapshot snapshot) {
+    return snapshot.entries().containsKey(OpenSnapshot.CLUSTER)
+        ? Finding.NOT_RUN
+        : new Finding(Result.NO_CLUSTER_ID, SnapshotWarning.NO_CLUSTER_ID.note());
+  }
 
   /**
    * Compares the IDs.
@@ -28,7 +35,7 @@ final class ClusterCheck {
         ? new Finding(Result.SAME_CLUSTER_ID)
         : new Finding(
             Result.OTHER_CLUSTER_ID,
-            Notice.OTHER_CLUSTER.note(id, Json.text(claimed.get(), "name").orElse("")));
+            SnapshotWarning.OTHER_CLUSTER.note(id, Json.text(claimed.get(), "name").orElse("")));
   }
 
   /**

@@ -9,7 +9,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 
 /**
  * Detects an old snapshot that was copied to a newer name, by comparing its Raft index with the
@@ -41,7 +41,7 @@ final class DoubtfulTime {
             previous.raftIndex() > raftIndex
                 ? new Finding(
                     Result.INDEX_DROPS,
-                    Notice.DOUBTFUL_TIME.note(
+                    SnapshotWarning.DOUBTFUL_TIME.note(
                         name.key(), raftIndex, previous.key(), previous.raftIndex()))
                 : new Finding(Result.INDEX_IN_ORDER))
         .orElse(Finding.NOT_RUN);

@@ -11,6 +11,13 @@ import vaultsnapshot.recovery.plan.Note;
 public record Finding(Result result, Optional<Note> warning) {
   public static final Finding NOT_RUN = new Finding(Result.NOT_RUN);
 
+  public Finding {
+    if (warning.isPresent() != result.hasWarning()) {
+      throw new IllegalArgumentException(
+          result + (result.hasWarning() ? " needs a warning" : " takes no warning"));
+    }
+  }
+
   Finding(Result result) {
     this(result, Optional.empty());
   }

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import vaultsnapshot.recovery.history.HistoryAddress;
 import vaultsnapshot.recovery.history.HistoryFile;
 import vaultsnapshot.recovery.history.Timeline;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 
 /**
  * Checks that a history has only one cluster's snapshots, in their true order. Other tools record
@@ -38,7 +38,8 @@ public final class RaftIndexOrder {
     }
     HistoryFile newer = files.get(drops.getFirst() - 1);
     HistoryFile older = files.get(drops.getFirst());
-    Notice code = drops.size() == 1 ? Notice.RAFT_INDEX_DROPS : Notice.SEVERAL_CLUSTERS;
+    SnapshotWarning code =
+        drops.size() == 1 ? SnapshotWarning.RAFT_INDEX_DROPS : SnapshotWarning.SEVERAL_CLUSTERS;
     return new Finding(
         Result.INDEX_DROPS,
         code.note(

@@ -1,13 +1,40 @@
 package vaultsnapshot.recovery.trust;
 
-/** What a command does with a check's result. SECURITY.md shows the same table. */
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/**
+ * What a command does with a check's result. docs/reference/snapshot-checks.md shows the same
+ * table.
+ *
+ * <p>{@link SnapshotGate} carries out the first four reactions. The others describe what happens
+ * outside it, so to change such a cell, also change the class that it names, or the command's calls
+ * of the gate.
+ */
 public enum Reaction {
-  GO_ON,
+  /** The command runs the check, and continues without a warning. */
+  ACCEPT,
   WARN,
   ASK,
-  /** Ask whether the restore is a copy or a move, once all keys have been entered. */
-  COPY_OR_MOVE,
-  REFUSE;
+  REFUSE,
+
+  /** The command doesn't run the check. */
+  NOT_CHECKED,
+  /**
+   * {@link SnapshotUnsealer} fails first, because the command's keys don't decrypt the snapshot.
+   */
+  CANNOT_OPEN,
+  /** {@link SnapshotMerge#requireTrusted} refuses a plan that needs a pause or writes roles. */
+  NO_PAUSE,
+  /** Like {@link #NO_PAUSE}, and the gate adds a warning to any other plan. */
+  WARN_NO_PAUSE,
+  /** {@link ClusterComparison#isUndecided} makes a restore ask whether it is a copy or a move. */
+  COPY_OR_MOVE;
+
+  boolean showsWarning() {
+    return this == WARN || this == ASK || this == WARN_NO_PAUSE;
+  }
 
   public static Reaction of(Use use, Result result) {
     Row row = rowOf(result);
@@ -38,31 +65,38 @@ public enum Reaction {
           SAME_CLUSTER_ID,
           OWN_KEYS,
           LIKE_FIRST ->
-          new Row(GO_ON, GO_ON, GO_ON, GO_ON, GO_ON, GO_ON);
+          new Row(ACCEPT, ACCEPT, ACCEPT, ACCEPT, ACCEPT, ACCEPT);
 
       case TWO_SEAL_KEYS -> new Row(WARN, WARN, WARN, REFUSE, REFUSE, WARN);
-      case SEAL_KEY_UNAVAILABLE, SPARE_KEY_USED -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
+      case SEAL_KEY_UNAVAILABLE -> new Row(WARN, CANNOT_OPEN, CANNOT_OPEN, WARN, WARN, CANNOT_OPEN);
+      case SPARE_KEY_USED -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
-      case OTHER_KMS_KEY -> new Row(WARN, WARN, ASK, ASK, GO_ON, ASK);
+      case OTHER_KMS_KEY -> new Row(WARN, WARN, ASK, ASK, NOT_CHECKED, ASK);
       case OTHER_TRANSIT_KEY, TRANSIT_WITNESS_UNREADABLE ->
-          new Row(WARN, WARN, WARN, WARN, GO_ON, WARN);
-      case WITNESS_UNREADABLE -> new Row(WARN, WARN, ASK, ASK, GO_ON, WARN);
-      case WITNESS_DENIED -> new Row(GO_ON, WARN, ASK, ASK, GO_ON, WARN);
-      case NO_WITNESS, LISTING_DENIED -> new Row(GO_ON, WARN, WARN, WARN, GO_ON, WARN);
+          new Row(WARN, WARN, WARN, WARN, NOT_CHECKED, WARN);
+      case WITNESS_UNREADABLE -> new Row(WARN, WARN, ASK, ASK, NOT_CHECKED, WARN);
+      case WITNESS_DENIED -> new Row(ACCEPT, WARN, ASK, ASK, NOT_CHECKED, WARN);
+      case NO_WITNESS, LISTING_DENIED -> new Row(ACCEPT, WARN, WARN, WARN, NOT_CHECKED, WARN);
 
       case INDEX_DROPS, OTHER_NODES -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
+      // For undo, Incident repeats this refusal with each later snapshot of the running cluster.
       case NO_CLUSTER_ID -> new Row(WARN, WARN, WARN, WARN, REFUSE, WARN);
-      case OTHER_CLUSTER_ID -> new Row(GO_ON, GO_ON, WARN, WARN, REFUSE, COPY_OR_MOVE);
+      case OTHER_CLUSTER_ID -> new Row(NOT_CHECKED, NOT_CHECKED, WARN, WARN, REFUSE, COPY_OR_MOVE);
 
-      case SOURCE_KEYS -> new Row(GO_ON, GO_ON, GO_ON, GO_ON, REFUSE, COPY_OR_MOVE);
-      case ONLY_SEAL_KEY -> new Row(GO_ON, GO_ON, GO_ON, REFUSE, REFUSE, GO_ON);
-      case UNRELATED_KEYS -> new Row(GO_ON, GO_ON, GO_ON, REFUSE, REFUSE, COPY_OR_MOVE);
-      case NOT_TIED -> new Row(GO_ON, GO_ON, WARN, GO_ON, GO_ON, GO_ON);
-      case UNPROVEN_CLUSTER_ID -> new Row(GO_ON, GO_ON, WARN, REFUSE, REFUSE, COPY_OR_MOVE);
+      case SOURCE_KEYS ->
+          new Row(NOT_CHECKED, NOT_CHECKED, ACCEPT, ACCEPT, CANNOT_OPEN, COPY_OR_MOVE);
+      case ONLY_SEAL_KEY ->
+          new Row(NOT_CHECKED, NOT_CHECKED, NO_PAUSE, REFUSE, CANNOT_OPEN, ACCEPT);
+      case UNRELATED_KEYS ->
+          new Row(NOT_CHECKED, NOT_CHECKED, NO_PAUSE, REFUSE, CANNOT_OPEN, COPY_OR_MOVE);
+      case NOT_TIED ->
+          new Row(NOT_CHECKED, NOT_CHECKED, WARN, NOT_CHECKED, NOT_CHECKED, NOT_CHECKED);
+      case UNPROVEN_CLUSTER_ID ->
+          new Row(NOT_CHECKED, NOT_CHECKED, WARN_NO_PAUSE, REFUSE, CANNOT_OPEN, COPY_OR_MOVE);
 
       case OTHER_KEYS_THAN_FIRST, OTHER_ID_THAN_FIRST ->
-          new Row(GO_ON, GO_ON, REFUSE, REFUSE, GO_ON, GO_ON);
+          new Row(NOT_CHECKED, NOT_CHECKED, REFUSE, REFUSE, NOT_CHECKED, NOT_CHECKED);
     };
   }
 }

@@ -1,26 +1,29 @@
 package vaultsnapshot.recovery.trust;
 
-/** What one {@link Check} of a snapshot found. SECURITY.md describes each result. */
+/**
+ * What one {@link Check} of a snapshot found. docs/reference/snapshot-checks.md describes each
+ * result.
+ */
 public enum Result {
   /** The command makes no use of the check, or hasn't got what it would compare. */
-  NOT_RUN(Status.NOT_CHECKED),
+  NOT_RUN(Status.UNKNOWN),
 
   AUTHENTIC(Status.PASSED),
-  TWO_SEAL_KEYS(Status.NOT_CHECKED),
-  SEAL_KEY_UNAVAILABLE(Status.NOT_CHECKED),
-  SPARE_KEY_USED(Status.NOT_CHECKED),
+  TWO_SEAL_KEYS(Status.UNKNOWN),
+  SEAL_KEY_UNAVAILABLE(Status.UNKNOWN),
+  SPARE_KEY_USED(Status.UNKNOWN),
 
   SAME_SEAL_KEY(Status.PASSED),
   OTHER_KMS_KEY(Status.FAILED),
   OTHER_TRANSIT_KEY(Status.FAILED),
-  TRANSIT_WITNESS_UNREADABLE(Status.NOT_CHECKED),
-  NO_WITNESS(Status.NOT_CHECKED),
+  TRANSIT_WITNESS_UNREADABLE(Status.UNKNOWN),
+  NO_WITNESS(Status.UNKNOWN),
   /** A forger could have caused this, so it doesn't count as a match. */
-  WITNESS_UNREADABLE(Status.NOT_CHECKED),
+  WITNESS_UNREADABLE(Status.UNKNOWN),
   /** A forger could have caused this too, with an object that has their own SSE-KMS key. */
-  WITNESS_DENIED(Status.NOT_CHECKED),
+  WITNESS_DENIED(Status.UNKNOWN),
   /** A writer to the bucket can't have removed the user's permission to list it. */
-  LISTING_DENIED(Status.NOT_CHECKED),
+  LISTING_DENIED(Status.UNKNOWN),
 
   INDEX_IN_ORDER(Status.PASSED),
   INDEX_DROPS(Status.FAILED),
@@ -36,7 +39,7 @@ public enum Result {
   ONLY_SEAL_KEY(Status.FAILED),
   UNRELATED_KEYS(Status.FAILED),
   UNPROVEN_CLUSTER_ID(Status.FAILED),
-  NOT_TIED(Status.NOT_CHECKED),
+  NOT_TIED(Status.UNKNOWN),
 
   LIKE_FIRST(Status.PASSED),
   OTHER_KEYS_THAN_FIRST(Status.FAILED),
@@ -45,7 +48,7 @@ public enum Result {
   public enum Status {
     PASSED,
     FAILED,
-    NOT_CHECKED
+    UNKNOWN
   }
 
   private final Status status;
@@ -56,5 +59,14 @@ public enum Result {
 
   public Status status() {
     return status;
+  }
+
+  /** Returns whether a {@link Finding} has a warning, without which no command can warn or ask. */
+  boolean hasWarning() {
+    return switch (this) {
+      case NOT_RUN, ONLY_SEAL_KEY, UNRELATED_KEYS, OTHER_KEYS_THAN_FIRST, OTHER_ID_THAN_FIRST ->
+          false;
+      default -> status != Status.PASSED;
+    };
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
 
@@ -50,7 +50,7 @@ record SealKeyCheck(Seal seal, Neighbors neighbors, SealServices services) {
           finding =
               new Finding(
                   Result.TRANSIT_WITNESS_UNREADABLE,
-                  Notice.SEAL_KEY_NOT_COMPARED.note(
+                  SnapshotWarning.SEAL_KEY_NOT_COMPARED.note(
                       key, witness.name(), Failures.message(unreadable)));
         }
       }
@@ -74,7 +74,8 @@ record SealKeyCheck(Seal seal, Neighbors neighbors, SealServices services) {
     Finding finding =
         witnesses.isEmpty() || isInDirectory()
             ? new Finding(
-                Result.NO_WITNESS, Notice.SEAL_KEY_UNCONFIRMED.note(keyOf(seal), !isInDirectory()))
+                Result.NO_WITNESS,
+                SnapshotWarning.SEAL_KEY_UNCONFIRMED.note(keyOf(seal), !isInDirectory()))
             : new Finding(Result.SAME_SEAL_KEY);
     for (Neighbors.Witness witness : witnesses) {
       try {
@@ -95,12 +96,14 @@ record SealKeyCheck(Seal seal, Neighbors neighbors, SealServices services) {
   }
 
   private Note differs(String key, Neighbors.Witness witness, String otherKey) {
-    return Notice.OTHER_SEAL_KEY.note(key, witness.name(), otherKey, !isInDirectory());
+    return SnapshotWarning.OTHER_SEAL_KEY.note(key, witness.name(), otherKey, !isInDirectory());
   }
 
   private Finding notCompared(Result result, String witness, IOException failure) {
     return new Finding(
-        result, Notice.SEAL_KEY_NOT_COMPARED.note(keyOf(seal), witness, Failures.message(failure)));
+        result,
+        SnapshotWarning.SEAL_KEY_NOT_COMPARED.note(
+            keyOf(seal), witness, Failures.message(failure)));
   }
 
   private boolean isInDirectory() {

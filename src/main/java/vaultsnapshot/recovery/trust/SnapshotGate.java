@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
  * The only way for a command to decrypt a snapshot. It runs the checks, and reacts to their results
  * as {@link Reaction} says. The {@code open} methods differ only in whose keys they use.
  *
- * <p>Opening checks the Raft index, the seal key and the checksums, and that there is a cluster ID.
- * That is all that a command needs to read or verify a snapshot. The other checks need something
- * that only the command has, so it must make these calls:
+ * <p>Opening checks the Raft index, the nodes, the seal key and the checksums, and that there is a
+ * cluster ID. That is all that a command needs to read or verify a snapshot. The other checks need
+ * something that only the command has, so it must make these calls:
  *
  * <ol>
  *   <li>{@link #recall}, before it plans again from a saved plan.
@@ -162,18 +162,14 @@ public final class SnapshotGate implements AutoCloseable {
     }
     OpenSnapshot opened = unseal.run();
     try {
-      Finding checksums = ofChecksums(file.read(), opened);
-      if (checksums.result() == Result.TWO_SEAL_KEYS && reactions.use().mayCompareKeys()) {
-        checks.put(Check.CHECKSUMS, checksums);
-        undecided = Optional.of(checks);
-      } else {
-        reactions.apply(checks, Check.CHECKSUMS, checksums);
-      }
-      if (!opened.entries().containsKey(OpenSnapshot.CLUSTER)) {
-        reactions.apply(
-            checks,
-            Check.CLUSTER_ID,
-            new Finding(Result.NO_CLUSTER_ID, Notice.NO_CLUSTER_ID.note()));
+      for (Check check : Check.values()) {
+        Finding finding = afterDecrypting(check, file.read(), opened);
+        if (finding.result() == Result.TWO_SEAL_KEYS && reactions.use().mayCompareKeys()) {
+          checks.put(check, finding);
+          undecided = Optional.of(checks);
+        } else if (finding.result() != Result.NOT_RUN) {
+          reactions.apply(checks, check, finding);
+        }
       }
       return new CheckedSnapshot(opened, checks);
     } catch (IOException | InterruptedException | RuntimeException refused) {
@@ -182,19 +178,33 @@ public final class SnapshotGate implements AutoCloseable {
     }
   }
 
+  /** Runs a check that needs only the snapshot, for every command that opens one. */
+  private static Finding afterDecrypting(Check check, SealedSnapshot sealed, OpenSnapshot opened)
+      throws IOException {
+    return switch (check) {
+      case CHECKSUMS -> ofChecksums(sealed, opened);
+      case CLUSTER_ID -> ClusterCheck.ofMissingId(opened);
+      // These run before anyone enters a key, in checkTime and checkSealKey.
+      case RAFT_INDEX, NODES, SEAL_KEY -> Finding.NOT_RUN;
+      // These wait for the command's call.
+      case CLUSTER_KEYS, SEARCH -> Finding.NOT_RUN;
+    };
+  }
+
   private static Finding ofChecksums(SealedSnapshot sealed, OpenSnapshot opened)
       throws IOException {
-    Finding twoKeys = new Finding(Result.TWO_SEAL_KEYS, Notice.TWO_SEAL_KEYS.note());
+    Finding twoKeys = new Finding(Result.TWO_SEAL_KEYS, SnapshotWarning.TWO_SEAL_KEYS.note());
     return switch (opened.authenticity()) {
       case AUTHENTIC -> new Finding(Result.AUTHENTIC);
       case SECOND_KEY -> twoKeys;
-      case SPARE_KEY -> new Finding(Result.SPARE_KEY_USED, Notice.SPARE_KEY_USED.note());
+      case SPARE_KEY -> new Finding(Result.SPARE_KEY_USED, SnapshotWarning.SPARE_KEY_USED.note());
       case UNCHECKED ->
           sealed.namesTwoStaticKeys()
               ? twoKeys
               : new Finding(
                   Result.SEAL_KEY_UNAVAILABLE,
-                  Notice.SEAL_KEY_UNAVAILABLE.note(sealed.seal().type(), sealed.seal().keyId()));
+                  SnapshotWarning.SEAL_KEY_UNAVAILABLE.note(
+                      sealed.seal().type(), sealed.seal().keyId()));
     };
   }
 
@@ -223,8 +233,7 @@ public final class SnapshotGate implements AutoCloseable {
   /** Checks the seal key now, for a command that may use a snapshot without decrypting it. */
   public void checkSealKey(SnapshotChecks checks, Seal seal)
       throws IOException, InterruptedException {
-    if (reactions.ignores(Result.OTHER_KMS_KEY)
-        || checks.neighbors().place() == Neighbors.Place.SINGLE_FILE) {
+    if (checks.neighbors().place() == Neighbors.Place.SINGLE_FILE) {
       return;
     }
     for (Map.Entry<Seal, Finding> accepted : acceptedSeals.entrySet()) {
@@ -286,14 +295,13 @@ public final class SnapshotGate implements AutoCloseable {
       reactions.apply(
           snapshot.checks(),
           Check.CLUSTER_KEYS,
-          new Finding(Result.NOT_TIED, Notice.MAY_BE_OTHER_CLUSTER.note()));
+          new Finding(Result.NOT_TIED, SnapshotWarning.MAY_BE_OTHER_CLUSTER.note()));
     }
   }
 
   /** Keeps the warnings of a saved plan that this run can't find again without the same history. */
   public void recall(Plan saved) {
-    recalled =
-        saved.notices().stream().filter(note -> Notice.OF_NEIGHBORS.contains(note.code())).toList();
+    recalled = saved.notices().stream().filter(SnapshotWarning::needsNeighbors).toList();
   }
 
   /** Returns a plan with the warnings about its snapshots. */

@@ -15,21 +15,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.HelpTest;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.recovery.snapshot.Provenance;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.support.servers.InstalledTools;
 
-/** Holds the code to the table in SECURITY.md. */
+/**
+ * Compares the table with the manual's. {@code SnapshotChecksIT} compares it with real commands.
+ */
 final class ReactionTest {
   private static final List<Use> COLUMNS =
       List.of(Use.READ, Use.VERIFY, Use.RECOVER, Use.RECOVER_WHOLE, Use.UNDO, Use.RESTORE);
-  private static final Note WARNING = Notice.TWO_SEAL_KEYS.note();
+  private static final String PAGE = "docs/reference/snapshot-checks.md";
 
   @TestFactory
-  Stream<DynamicTest> eachCellDoesWhatTheManualSays() {
+  Stream<DynamicTest> eachCellIsInTheManualAndHasItsText() {
     return Stream.of(Result.values())
         .flatMap(result ->
             Stream.of(Use.values())
@@ -37,43 +36,50 @@ final class ReactionTest {
                     DynamicTest.dynamicTest(use + " " + result, () -> assertCell(use, result))));
   }
 
-  private static void assertCell(Use use, Result result) throws Exception {
+  private static void assertCell(Use use, Result result) throws IOException {
     Optional<String> row = lineWith("<!-- " + result + " -->");
     assertThat(
             row.isPresent() || result.status() == Result.Status.PASSED || result == Result.NOT_RUN)
-        .as("SECURITY.md needs a row")
+        .as("%s needs a row with <!-- %s -->", PAGE, result)
         .isTrue();
+    Reaction reaction = Reaction.of(use, result);
     String promised =
         row.map(cells ->
-                cells
-                    .split("\\|", -1)[COLUMNS.indexOf(use) + 2]
-                    .replace(", or refuse¹", "")
-                    .strip())
-            .orElse("go on");
-    User user = new User();
-    Reactions reactions = new Reactions(use, user);
-    SnapshotChecks checks =
-        new SnapshotChecks("a.snap", 1, new Neighbors.None(Neighbors.Place.SINGLE_FILE));
+                cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].replaceAll("[¹²]", "").strip())
+            .orElse("accept");
 
-    try {
-      reactions.apply(checks, Check.CHECKSUMS, new Finding(result, WARNING));
-    } catch (ExplainedException refusal) {
-      user.seen = "refuse";
+    assertThat(wordsFor(reaction)).isEqualTo(promised);
+    if (reaction.showsWarning()) {
+      assertThat(result.hasWarning()).as("%s needs a warning", result).isTrue();
     }
+    if (reaction == Reaction.REFUSE) {
+      String refusal = CheckTexts.refusal("a.snap", result);
+      assertThat(use == Use.UNDO || !refusal.contains("'undo'")).as(refusal).isTrue();
+    }
+  }
 
-    assertThat(Reaction.of(use, result).name().replace('_', ' ')).isEqualToIgnoringCase(promised);
-    assertThat(user.seen).isEqualTo(promised.replace("copy or move", "go on"));
-    assertThat(reactions.warningsAbout(checks).isEmpty()).isEqualTo(promised.equals("go on"));
+  private static String wordsFor(Reaction reaction) {
+    return switch (reaction) {
+      case ACCEPT -> "accept";
+      case WARN -> "warn";
+      case ASK -> "ask";
+      case REFUSE -> "refuse";
+      case NOT_CHECKED -> "not checked";
+      case CANNOT_OPEN -> "can't open";
+      case COPY_OR_MOVE -> "copy or move";
+      case NO_PAUSE -> "no pause";
+      case WARN_NO_PAUSE -> "warn, no pause";
+    };
   }
 
   @ParameterizedTest
   @EnumSource
-  void footnoteMarksWhatAPauseRefuses(Provenance.Proof proof) throws IOException {
+  void tableSaysWhatAPauseRefuses(Provenance.Proof proof) throws IOException {
     for (boolean hasClusterId : List.of(true, false)) {
       Provenance keys = new Provenance(proof, /* isAuthentic= */ true, hasClusterId);
       String row = lineWith("<!-- " + ClusterCheck.ofKeys(keys).result() + " -->").orElse("");
 
-      assertThat(row.contains("¹")).isNotEqualTo(keys.allowsPause());
+      assertThat(row.contains("no pause")).isNotEqualTo(keys.allowsPause());
     }
   }
 
@@ -93,30 +99,8 @@ final class ReactionTest {
   }
 
   private static Optional<String> lineWith(String text) throws IOException {
-    return Files.readAllLines(InstalledTools.projectFolder().resolve("SECURITY.md")).stream()
+    return Files.readAllLines(InstalledTools.projectFolder().resolve(PAGE)).stream()
         .filter(line -> line.contains(text))
         .findFirst();
-  }
-
-  private static final class User implements CheckDialog {
-    private String seen = "go on";
-
-    @Override
-    public void warn(Note warning) {
-      seen = "warn";
-    }
-
-    @Override
-    public void confirm(String location, Note warning) {
-      seen = "ask";
-    }
-
-    @Override
-    public ExplainedException refusal(String location, Result result) {
-      return new ExplainedException("Refused");
-    }
-
-    @Override
-    public void keyIsConfirmed(Seal seal) {}
   }
 }

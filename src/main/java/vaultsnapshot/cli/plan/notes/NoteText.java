@@ -7,6 +7,7 @@ import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.UrlPaths;
@@ -16,6 +17,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
 
@@ -54,6 +56,7 @@ public record NoteText(
       case Omission omission -> OmissionTexts.of(omission, this);
       case Problem problem -> ProblemTexts.of(problem, this);
       case Notice notice -> NoticeTexts.of(notice, this);
+      case SnapshotWarning _ -> CheckTexts.of(note);
       case MergeSkipReason reason -> ReasonTexts.of(reason, this);
     };
   }

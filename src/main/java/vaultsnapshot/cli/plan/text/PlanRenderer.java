@@ -31,6 +31,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -170,7 +171,7 @@ public record PlanRenderer(
                     : ", only namespace " + SafeText.word(cluster.namespace()));
     Stream<String> doubts =
         report.plan().notices().stream()
-            .filter(Notice::isInHeader)
+            .filter(SnapshotWarning::includes)
             .map(notice -> NoteText.ofNotice(report, notice))
             .filter(warning -> !onScreen.contains(warning));
     return join(
@@ -255,7 +256,7 @@ public record PlanRenderer(
     boolean isBrief = caveats == Caveats.BRIEF;
     int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
-        .filter(notice -> !Notice.isInHeader(notice))
+        .filter(notice -> !SnapshotWarning.includes(notice))
         .filter(notice -> !notice.is(Notice.OVERWRITE_ASSUMED))
         .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
         .collect(

@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.support.GoldenFile;
 
 /** Generates the manual's tables of note codes from the first sentence of each message. */
@@ -44,12 +45,14 @@ final class CodesPage {
           entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
           entry(
-              Notice.OTHER_SEAL_KEY,
+              SnapshotWarning.OTHER_SEAL_KEY,
               "The snapshot has the seal key KEY, but SNAPSHOT has OTHER_KEY"),
           entry(
-              Notice.SEAL_KEY_NOT_COMPARED,
+              SnapshotWarning.SEAL_KEY_NOT_COMPARED,
               "The snapshot's seal key KEY couldn't be compared with that of earlier snapshots"),
-          entry(Notice.SEAL_KEY_UNCONFIRMED, "No earlier snapshot in S3 confirms the seal key KEY"),
+          entry(
+              SnapshotWarning.SEAL_KEY_UNCONFIRMED,
+              "No earlier snapshot in S3 confirms the seal key KEY"),
           entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
           entry(
               Problem.IS_NAMESPACE,

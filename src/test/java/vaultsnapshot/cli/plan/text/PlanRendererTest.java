@@ -43,6 +43,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.GoldenFile;
@@ -192,6 +193,8 @@ final class PlanRendererTest {
             "Problems",
             Notice.class,
             "Notices about a mount or a run",
+            SnapshotWarning.class,
+            "Notices about a snapshot",
             MergeSkipReason.class,
             "Reasons why a change isn't reverted");
     for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {

@@ -30,9 +30,9 @@ import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 
@@ -180,7 +180,7 @@ final class RecoverSecretsIT {
       JsonPlan plan = JsonPlan.of(refused, ExitCode.FAILED);
       assertThat(plan.notices())
           .anyMatch(notice ->
-              notice.is(Notice.OTHER_CLUSTER) && notice.values().contains(clusterId(api)));
+              notice.is(SnapshotWarning.OTHER_CLUSTER) && notice.values().contains(clusterId(api)));
       JsonObject target = plan.json().getAsJsonObject("cluster");
       assertThat(Json.text(target, "id")).contains(clusterId(live));
       assertThat(Json.text(target, "address")).contains(production.vaultAddress());

@@ -1,0 +1,64 @@
+package vaultsnapshot.recovery.plan;
+
+/**
+ * A doubt about a snapshot. It is among a plan's notices, and shown where the plan names the
+ * snapshot.
+ */
+public enum SnapshotWarning implements Note.Code {
+  /** The snapshot is from another cluster. The note's values are that cluster's ID and name. */
+  OTHER_CLUSTER(Basis.SNAPSHOT),
+  /** The snapshot's checksums have another seal key than its root key. */
+  TWO_SEAL_KEYS(Basis.SNAPSHOT),
+  /** The snapshot's checksums can't be checked. The values are its seal's type and key ID. */
+  SEAL_KEY_UNAVAILABLE(Basis.SNAPSHOT),
+  SPARE_KEY_USED(Basis.SNAPSHOT),
+  NO_CLUSTER_ID(Basis.SNAPSHOT),
+  /** The plan changes access, and neither a key nor an earlier snapshot ties it to the cluster. */
+  MAY_BE_OTHER_CLUSTER(Basis.SNAPSHOT),
+  /**
+   * The values are the snapshot's seal key, another snapshot, its key, and whether both are in S3.
+   */
+  OTHER_SEAL_KEY(Basis.NEIGHBORS),
+  /**
+   * The values are the snapshot's seal key, the unreadable snapshot (empty for a listing), and the
+   * error.
+   */
+  SEAL_KEY_NOT_COMPARED(Basis.NEIGHBORS),
+  /** The values are the snapshot's seal key, and whether the snapshot is in S3. */
+  SEAL_KEY_UNCONFIRMED(Basis.NEIGHBORS),
+  /** The values are the snapshot, its Raft index, the previous snapshot, and its higher index. */
+  DOUBTFUL_TIME(Basis.NEIGHBORS),
+  /**
+   * A history's Raft index drops once. The values are those of {@link #DOUBTFUL_TIME}, the history
+   * and its folder.
+   */
+  RAFT_INDEX_DROPS(Basis.NEIGHBORS),
+  /** A history's Raft index drops repeatedly. The values are as for a single drop. */
+  SEVERAL_CLUSTERS(Basis.NEIGHBORS),
+  /** Two snapshots share no node. The values are their names, and the history's folder. */
+  OTHER_NODES(Basis.NEIGHBORS);
+
+  /** What a run needs to find the warning. */
+  private enum Basis {
+    /** The snapshot and the running cluster. */
+    SNAPSHOT,
+    /**
+     * The snapshots that are stored beside it, which the run that applies a saved plan may lack.
+     */
+    NEIGHBORS
+  }
+
+  private final Basis basis;
+
+  SnapshotWarning(Basis basis) {
+    this.basis = basis;
+  }
+
+  public static boolean includes(Note notice) {
+    return notice.code() instanceof SnapshotWarning;
+  }
+
+  public static boolean needsNeighbors(Note notice) {
+    return notice.code() instanceof SnapshotWarning warning && warning.basis == Basis.NEIGHBORS;
+  }
+}
