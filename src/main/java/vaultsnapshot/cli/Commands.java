@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -276,6 +277,15 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
 
   private int execute(ParseResult arguments, AwsOptions aws) {
     CommandLine command = arguments.asCommandLineList().getLast();
+    if (command.getParent() != null
+        && command.isVersionHelpRequested()
+        && !command.isUsageHelpRequested()
+        && hasVersionNumber(arguments.expandedArgs())) {
+      throw new ParameterException(
+          command,
+          "--version doesn't take a value."
+              + ArgumentErrorText.versionHint(command.getCommandSpec()));
+    }
     if (mayChangeCluster(command) && !command.isUsageHelpRequested()) {
       VaultVariables.findConflict(context.environment())
           .ifPresent(message -> {
@@ -308,6 +318,12 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
       return reportFailure(failure);
     }
     return new RunLast().execute(arguments);
+  }
+
+  /** In Vault's CLI, this selects a secret's version. Printing ours would look like a success. */
+  private static boolean hasVersionNumber(List<String> words) {
+    return IntStream.range(1, words.size())
+        .anyMatch(i -> words.get(i - 1).matches("-V|--version") && !words.get(i).startsWith("-"));
   }
 
   static boolean mayChangeCluster(CommandLine command) {

@@ -254,6 +254,24 @@ final class CommandsTest {
     assertThat(out()).startsWith("vault-snapshot ");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "secret/db --version 2",
+        "--version 2 secret/db",
+        "secret/db -V 2",
+        "secret/db --version=2",
+        "-version=2 secret/db",
+        "secret/db -version 2"
+      })
+  void vaultsVersionOptionIsRefusedWithOurs(String arguments) {
+    assertThat(run(("kv get " + arguments).split(" "))).isEqualTo(ExitCode.USAGE);
+    assertThat(err()).contains("--secret-version").doesNotContain("--live-version");
+    assertThat(run(("recover " + arguments).split(" "))).isEqualTo(ExitCode.USAGE);
+    assertThat(err()).contains("--live-version").doesNotContain("Did you mean");
+    assertThat(out()).isEmpty();
+  }
+
   @Test
   void terminalShowsProgressEverySecond() {
     ProgressLine progress = new ProgressLine(context(true, () -> now));

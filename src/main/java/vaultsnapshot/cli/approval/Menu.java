@@ -33,13 +33,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
         question,
         List.of("y", "yes"),
         List.of("n", "no", ""),
-        "Type y, n, or one of the options.",
-        ATTEMPTS);
-  }
-
-  /** Asks for yes or no, and gives up after the first invalid answer. */
-  public Answer askOnce(Task<String> question) throws IOException, InterruptedException {
-    return ask(question, List.of("y", "yes"), List.of("n", "no", ""), "", 1);
+        choices.isEmpty() ? "Type y or n." : "Type y, n, or one of the options.");
   }
 
   /** Asks for one of a cluster's host names, which means yes. */
@@ -49,12 +43,10 @@ public record Menu(CommandContext context, List<Choice> choices) {
         question,
         hostNames,
         List.of("n", "no"),
-        "That doesn't match. Type the host name shown in the prompt, or q to quit.",
-        ATTEMPTS);
+        "That doesn't match. Type the host name shown in the prompt, or q to quit.");
   }
 
-  private Answer ask(
-      Task<String> question, List<String> yes, List<String> no, String correction, int attempts)
+  private Answer ask(Task<String> question, List<String> yes, List<String> no, String correction)
       throws IOException, InterruptedException {
     int mistakes = 0;
     while (true) {
@@ -75,7 +67,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
           return answer.get();
         }
         mistakes = 0;
-      } else if (++mistakes < attempts) {
+      } else if (++mistakes < ATTEMPTS) {
         // Don't print the answer, because the user may have pasted an unseal key.
         context.warn(correction);
       } else {

@@ -103,9 +103,21 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   private Optional<String> hintFor(String option) {
     return switch (option) {
       case "mount" -> Optional.of(" Include the mount in the path, as in secret/app/db.");
+      case "version" -> Optional.of(versionHint(command())).filter(hint -> !hint.isEmpty());
       case "auto-approve" -> Optional.of(approvalHint());
       default -> Optional.empty();
     };
+  }
+
+  /** Names a command's options for a KV secret's version, after a space, if it has any. */
+  public static String versionHint(CommandSpec command) {
+    if (command.findOption("--secret-version") == null) {
+      return "";
+    }
+    return " To choose a secret's version, use --secret-version NUMBER"
+        + (command.findOption("--live-version") == null
+            ? "."
+            : " for one in the snapshot, or --live-version NUMBER for one in the running cluster.");
   }
 
   private String approvalHint() {
@@ -205,7 +217,9 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         return name + (value.matches("\\d+") ? " is too large." : " must be a whole number.");
       }
       if (type == boolean.class) {
-        return name + " doesn't take a value.";
+        return name
+            + " doesn't take a value."
+            + (name.equals("--version") ? versionHint(command()) : "");
       }
       if (type == URI.class) {
         return name + " must be a URL, such as https://vault-1.example.com:8200.";

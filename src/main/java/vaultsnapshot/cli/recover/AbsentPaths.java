@@ -34,7 +34,11 @@ final class AbsentPaths {
   AbsentPaths(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
     this.report = report;
-    this.mayLackNamespace = hasNamespaces && execution.context().namespace().isEmpty();
+    this.mayLackNamespace =
+        hasNamespaces
+            && report.plan().skipped().stream()
+                .noneMatch(skip -> skip.has(Problem.FIELDS_NOT_IN_SNAPSHOT))
+            && execution.context().namespace().isEmpty();
   }
 
   /**

@@ -4,11 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 import vaultsnapshot.recovery.write.api.SecretInCluster;
@@ -19,7 +24,8 @@ final class DeadEnds {
   private DeadEnds() {}
 
   /**
-   * Suggests the newest readable version before a secret's current one, without reading its value.
+   * Suggests the newest readable version before a secret's current one. Vault audits each read, so
+   * its value is only read to check for chosen fields.
    */
   static void suggestPreviousVersion(
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request)
@@ -41,6 +47,13 @@ final class DeadEnds {
           || versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
+      if (request.choice().hasFields()
+          && !request
+              .choice()
+              .missingFrom(secret.valueFor(request.withLive(previous.get())))
+              .isEmpty()) {
+        return;
+      }
       String advice =
           "If the current value is wrong, Vault still has version %d (written %s UTC). To see its plan, run:"
               .formatted(previous.get().number(), Times.inUtc(previous.get().writtenAt()));
@@ -53,6 +66,41 @@ final class DeadEnds {
     } catch (ExplainedException unreadable) {
       // The result is still right without this advice.
     }
+  }
+
+  /** Corrects {@code --field host,user}, which isn't split because a name can contain a comma. */
+  static void suggestSeparateFields(
+      SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request, RunResult result)
+      throws IOException, InterruptedException {
+    List<String> lists =
+        result.remaining().stream()
+            .flatMap(skip -> skip.reasons().stream())
+            .filter(note ->
+                note.is(Problem.FIELDS_NOT_IN_SNAPSHOT) || note.is(Problem.FIELDS_NOT_IN_VERSION))
+            .flatMap(note -> note.values().stream())
+            .filter(name -> name.contains(","))
+            .toList();
+    if (lists.isEmpty()) {
+      return;
+    }
+    List<String> names =
+        request.choice().fields().stream()
+            .flatMap(name ->
+                lists.contains(name) ? Stream.of(name.split("\\s*,\\s*", -1)) : Stream.of(name))
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList();
+    boolean allExist =
+        !names.isEmpty()
+            && Task.unlessRefused(() -> secret.valueFor(request).keySet().containsAll(names))
+                .orElse(false);
+    String options =
+        names.stream().map(name -> " --field " + SafeText.word(name)).collect(Collectors.joining());
+    recovery
+        .context()
+        .warnOnce(
+            "--field takes one name, so repeat it for each field"
+                + (allExist ? ":" + options : "."));
   }
 
   /** Reports that a search skipped all of its snapshots. */

@@ -8,6 +8,7 @@ import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.recover.NearestNames;
 
 /**
  * Lists the fields in which a KV secret differs from its recovered value, and asks which to
@@ -15,11 +16,20 @@ import vaultsnapshot.recovery.plan.FieldDiff;
  */
 record FieldPicker(CommandContext context, List<FieldDiff> edits) {
 
+  /** Returns all missing fields without asking. Someone may have added them since the plan. */
+  List<String> allMissing() {
+    List<String> missing = FieldDiff.Edit.ADD.namesIn(edits);
+    if (missing.isEmpty()) {
+      context.warn("No field is missing anymore. The secret has changed since the plan was made.");
+    }
+    return missing;
+  }
+
   /** Returns the chosen names, or an empty list if the user goes back to the plan. */
   List<String> ask(String typed) throws IOException, InterruptedException {
-    List<String> missing = namesWith(FieldDiff.Edit.ADD);
+    List<String> missing = FieldDiff.Edit.ADD.namesIn(edits);
     List<String> offered =
-        Stream.concat(missing.stream(), namesWith(FieldDiff.Edit.CHANGE).stream()).toList();
+        Stream.concat(missing.stream(), FieldDiff.Edit.CHANGE.namesIn(edits).stream()).toList();
     if (offered.isEmpty()) {
       context.warn(
           "No field of the recovered value is missing or different, so there is none to choose.");
@@ -30,6 +40,9 @@ record FieldPicker(CommandContext context, List<FieldDiff> edits) {
       return names;
     }
     show(offered, missing);
+    if (!names.isEmpty()) {
+      warnOfUnknown(names, offered);
+    }
     while (true) {
       String answer =
           context.askForLine(
@@ -41,8 +54,7 @@ record FieldPicker(CommandContext context, List<FieldDiff> edits) {
       if (answer.matches("(?i)q|quit")) {
         return List.of();
       }
-      // Don't print the answer, because the user may have pasted a secret.
-      context.warn("Type names as the list shows them, separated by spaces.");
+      warnOfUnknown(names, offered);
     }
   }
 
@@ -51,17 +63,20 @@ record FieldPicker(CommandContext context, List<FieldDiff> edits) {
     offered.forEach(name ->
         table.row(SafeText.word(name), missing.contains(name) ? "missing" : "has another value"));
     context.printData(table.text());
-    List<String> added = namesWith(FieldDiff.Edit.REMOVE);
+    List<String> added = FieldDiff.Edit.REMOVE.namesIn(edits);
     context.print(
         "The fields that you don't choose stay as they are now%s."
             .formatted(added.isEmpty() ? "" : ", including " + SafeText.words(added)));
   }
 
-  private List<String> namesWith(FieldDiff.Edit edit) {
-    return edits.stream()
-        .filter(field -> field instanceof FieldDiff.Sensitive secret && secret.edit() == edit)
-        .map(FieldDiff::name)
-        .toList();
+  /** The warning omits the typed text, because the user may have pasted a secret. */
+  private void warnOfUnknown(List<String> names, List<String> offered) {
+    String unknown =
+        names.stream().filter(name -> !offered.contains(name)).findFirst().orElseThrow();
+    context.warn(
+        "Name %d of your answer isn't in the list. The nearest is %s."
+            .formatted(
+                names.indexOf(unknown) + 1, SafeText.word(NearestNames.nearest(unknown, offered))));
   }
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */

@@ -96,7 +96,7 @@ record HeldVersionOffer(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
       case Answer.Older search -> new NeedsKeys(request, Optional.of(search));
       case Answer.Plain.YES -> new Ended(execution.apply(write.get(), report));
-      case Answer.Plain.NO, Answer.Plain.MISTYPED -> needsKeys;
+      case Answer.Plain.NO -> needsKeys;
       case Answer.Plain _ ->
           new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
     };
@@ -116,30 +116,20 @@ record HeldVersionOffer(
     return Optional.of(run.writes()).filter(_ -> isExact && run.plan().canApply());
   }
 
-  private String choices(String options) {
-    return "Answer y to %s this version, or n to decrypt the snapshot and recover from that instead."
-            .formatted(request.choice().hasFields() ? "take these fields from" : "roll back to")
-        + (options.contains("[o]")
-            ? " If the damage is older, type o for [o]lder snapshots, or o 6h to start six hours ago."
-            : "")
-        + "\nOptions: "
-        + (options.contains("[f]") ? "[f]ields to recover only some, " : "")
-        + (!options.contains("[v]") ? "" : "[v]ersions to choose another, ")
-        + "[q]uit";
-  }
-
   private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
-    String choices = choices(menu.options());
+
     CommandContext context = recovery.context();
     List<Line> plan =
         PlanRenderer.of(report, context, context.placement().withoutDetails()).complete();
     context.printPlan(plan);
     PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
-    if (recap.isNeededAfter(Line.height(plan, recap.layout()), choices + "\n" + QUESTION)) {
+    if (recap.isNeededAfter(Line.height(plan, recap.layout()), menu.options() + "\n" + QUESTION)) {
       context.printLines(recap.lines());
     }
-    context.print(choices);
-    return menu.askOnce(() -> context.askForLine(QUESTION, "yes or no"));
+    return menu.askYesOrNo(() -> {
+      context.print(menu.options());
+      return context.askForLine(QUESTION, "yes or no");
+    });
   }
 
   /**

@@ -95,7 +95,11 @@ record LaterEdits(String from, String to, Set<FullPath> items, Set<FullPath> pol
   }
 
   static boolean changesLabels(PlannedChange change) {
-    return change.fields().stream().anyMatch(field -> field.name().startsWith("custom_metadata"));
+    return change.fields().stream().anyMatch(LaterEdits::isLabel);
+  }
+
+  static boolean isLabel(FieldDiff field) {
+    return field.name().startsWith("custom_metadata");
   }
 
   private static boolean hasOtherPolicyText(ChangedItem item) {

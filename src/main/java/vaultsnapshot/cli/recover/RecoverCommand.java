@@ -55,7 +55,11 @@ import vaultsnapshot.recovery.trust.Use;
     footer = {
       "  vault-snapshot recover secret/app/db",
       "  vault-snapshot recover secret/app/ --snapshot 2026-11-22 --dry-run",
-      "  vault-snapshot recover auth/approle/role/web --overwrite"
+      "  vault-snapshot recover auth/approle/role/web --overwrite",
+      "",
+      "If 'vault kv put' dropped a secret's other fields, recover its path, and answer",
+      "m at the plan to keep the new values. Or name the missing fields:",
+      "  vault-snapshot recover secret/app/db --field host --field username"
     },
     description =
         "Shows a plan and asks before writing. Requires VAULT_ADDR, a token, and the snapshot's unseal keys. See docs/recover/recover.md.")

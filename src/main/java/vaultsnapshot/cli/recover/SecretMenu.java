@@ -52,8 +52,12 @@ final class SecretMenu {
     boolean offersFields =
         change.has(SideEffect.KEEPS_VERSION) || change.has(SideEffect.LOSES_VALUE);
     List<Choice> choices = new ArrayList<>();
+    if (offersFields && doesMoreThanRefill(change)) {
+      choices.add(
+          choice("[m]issing fields only", "m|missing", _ -> answerFor(fieldPicker().allMissing())));
+    }
     if (offersFields) {
-      choices.add(choice("[f]ields", "f|fields?", this::chooseFields));
+      choices.add(choice("[f]ields", "f|fields?", typed -> answerFor(fieldPicker().ask(typed))));
     }
     if (skipsVersions
         || change.has(SideEffect.KEEPS_VERSION)
@@ -67,35 +71,54 @@ final class SecretMenu {
           Hint.ofPlan(
               "A later version may be good. Type v to see what each changed, and choose a version."));
     }
-    if (offersFields
-        && !request.choice().isMade()
-        && has(change, FieldDiff.Edit.ADD)
-        && has(change, FieldDiff.Edit.CHANGE)) {
-      hints.add(Hint.ofPlan("To recover only the missing fields, type f."));
-    }
+
     if (offersFields && !request.choice().isMade() && LaterEdits.changesLabels(change)) {
       hints.add(Hint.ofPlan("To keep the current custom_metadata, type f and choose the fields."));
     }
     return new Offer(choices, hints);
   }
 
-  private static boolean has(PlannedChange change, FieldDiff.Edit edit) {
-    return change.fields().stream()
-        .anyMatch(field -> field instanceof FieldDiff.Sensitive value && value.edit() == edit);
+  /** Returns whether fields are missing, and the plan would replace or remove another. */
+  private boolean doesMoreThanRefill(PlannedChange change)
+      throws IOException, InterruptedException {
+    List<FieldDiff> planned =
+        change.fields().stream().filter(field -> !LaterEdits.isLabel(field)).toList();
+    if (!has(planned, FieldDiff.Edit.CHANGE) && !has(planned, FieldDiff.Edit.REMOVE)) {
+      return false;
+    }
+    if (has(planned, FieldDiff.Edit.ADD)) {
+      return true;
+    }
+    try {
+      // A plan for chosen fields doesn't show whether others are missing.
+      return request.choice().hasFields()
+          && !execution.backupCheck().mayRunOutOfUses()
+          && has(secret.orElseThrow().editsFor(request), FieldDiff.Edit.ADD);
+    } catch (ExplainedException unreadable) {
+      // The plan works without this choice.
+      return false;
+    }
+  }
+
+  private static boolean has(List<FieldDiff> fields, FieldDiff.Edit edit) {
+    return !edit.namesIn(fields).isEmpty();
   }
 
   /** Asks whether to search older snapshots, and offers the secret's versions instead. */
   Answer askToSearch(String question) throws IOException, InterruptedException {
     CommandContext context = execution.context();
-    int count = countVersions();
-    if (count < 2) {
+    if (!context.terminal()) {
+      // A retry would take the line that a script has piped in for its next question.
       return context.confirms(question) ? Answer.Plain.YES : Answer.Plain.NO;
     }
-    context.print(
-        "This secret has %d versions. Type v to see what each changed, and choose one."
-            .formatted(count));
-    return new Menu(context, List.of(versions()))
-        .askOnce(() -> context.askForLine(question + " [y/N] ", "yes or no"));
+    int count = countVersions();
+    if (count > 1) {
+      context.print(
+          "This secret has %d versions. Type v to see what each changed, and choose one."
+              .formatted(count));
+    }
+    return new Menu(context, count > 1 ? List.of(versions()) : List.of())
+        .askYesOrNo(() -> context.askForLine(question + " [y/N] ", "yes or no"));
   }
 
   private int countVersions() throws IOException, InterruptedException {
@@ -123,8 +146,7 @@ final class SecretMenu {
         .map(Answer.Version::new);
   }
 
-  private Optional<Answer> chooseFields(String typed) throws IOException, InterruptedException {
-    List<String> names = fieldPicker().ask(typed);
+  private static Optional<Answer> answerFor(List<String> names) {
     return names.isEmpty() ? Optional.empty() : Optional.of(new Answer.Fields(names));
   }
 

@@ -2,13 +2,16 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
@@ -17,6 +20,9 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.paths.Translation;
 import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 import vaultsnapshot.recovery.snapshot.paths.VaultUrl;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.SecretInCluster;
 
 /** Offers to recover the items that the user's URLs, API endpoints and policy globs mean. */
 record TranslationOffer(ClusterAccess access, Interaction mode, RecoveryRequest request) {
@@ -25,15 +31,53 @@ record TranslationOffer(ClusterAccess access, Interaction mode, RecoveryRequest 
    * be offered are only named.
    */
   RecoveryRequest ask(OpenSnapshot snapshot) throws IOException, InterruptedException {
+    return mode.saved()
+        ? request
+        : offer(TypedPaths.translate(snapshot, access.context().namespace(), typedPaths()));
+  }
+
+  /**
+   * Does the same for one KV v2 secret, with the running cluster's mounts.
+   *
+   * @param asTyped the place that the typed path names, if that is in a KV v2 engine
+   */
+  RecoveryRequest askWithoutSnapshot(Optional<SecretInCluster> asTyped)
+      throws IOException, InterruptedException {
     if (mode.saved()) {
       return request;
     }
+    String namespace = access.context().namespace();
+    Map<String, String> kinds = new HashMap<>();
+    (asTyped.isPresent()
+            ? List.of(asTyped.get().engine())
+            : new LiveMounts(request.api()).list(namespace))
+        .stream()
+            .filter(LiveMount::isVersioned)
+            .forEach(engine -> kinds.put(engine.fullPath(), engine.kind()));
+    List<Translation> translations =
+        TypedPaths.translateKv(kinds, namespace, typedPaths().getFirst())
+            .filter(each -> !each.meant().isFolder())
+            .stream()
+            .toList();
+    // A secret with exactly the typed name wins.
+    if (translations.isEmpty()
+        || (asTyped.isPresent()
+            && !Task.unlessRefused(asTyped.get()::versions).orElse(List.of()).isEmpty())) {
+      return request;
+    }
+    return offer(translations);
+  }
+
+  private List<String> typedPaths() {
+    return request.typed().paths().stream().map(path -> request.show(path.path())).toList();
+  }
+
+  private RecoveryRequest offer(List<Translation> translations)
+      throws IOException, InterruptedException {
     CommandContext context = access.context();
-    List<String> typed =
-        request.typed().paths().stream().map(path -> request.show(path.path())).toList();
-    warnAboutOtherHosts(typed);
+    warnAboutOtherHosts(typedPaths());
     Map<String, String> meant = new LinkedHashMap<>();
-    for (Translation each : TypedPaths.translate(snapshot, context.namespace(), typed)) {
+    for (Translation each : translations) {
       if (each.kind() == Translation.Kind.SSH_CA) {
         continue; // The plan refuses this path, and suggests an undo.
       }

@@ -106,11 +106,17 @@ final class VersionPicker {
   }
 
   private void show() throws IOException, InterruptedException {
-    TextTable table = new TextTable(0).row("VERSION", "WRITTEN (UTC)", "CHANGES");
+    boolean hasAuthors =
+        history.newestFirst().stream().anyMatch(entry -> entry.version().author().isPresent());
+    TextTable table =
+        new TextTable(0)
+            .row("VERSION", "WRITTEN (UTC)" + (hasAuthors ? "        BY" : ""), "CHANGES");
     for (Entry entry : history.newestFirst()) {
+      KvVersion version = entry.version();
+      String author = version.author().map(name -> "  " + SafeText.word(name)).orElse("");
       table.row(
           labelOf(entry),
-          Times.inUtc(entry.version().writtenAt()),
+          Times.inUtc(version.writtenAt()) + author,
           changesOf(entry),
           marksOf(entry));
     }

@@ -36,16 +36,31 @@ final class VersionRecovery {
   }
 
   /** Runs {@code recover --live-version}. */
-  static RunResult ofLiveVersion(SnapshotRecovery recovery, RecoveryRequest request)
+  static RunResult ofLiveVersion(SnapshotRecovery recovery, RecoveryRequest typed)
       throws IOException, InterruptedException {
-    String path = request.selection().paths().getFirst().path();
+    Optional<SecretInCluster> found = find(typed);
+    RecoveryRequest request =
+        new TranslationOffer(recovery.access(), recovery.execution().interaction(), typed)
+            .askWithoutSnapshot(found);
     SecretInCluster live =
-        SecretInCluster.inKvV2(request.api(), new FullPath(path))
+        (request.equals(typed) ? found : find(request))
             .orElseThrow(() ->
                 new ExplainedException(
                     "--live-version needs a KV v2 secret, but %s isn't inside a KV v2 engine that your token can see. Nothing was changed."
-                        .formatted(SafeText.word(request.show(path)))));
-    return new VersionRecovery(recovery, SingleSecret.of(live), Optional.empty()).recover(request);
+                        .formatted(SafeText.word(request.show(pathOf(request))))));
+    SingleSecret secret = SingleSecret.of(live);
+    RunResult result = new VersionRecovery(recovery, secret, Optional.empty()).recover(request);
+    DeadEnds.suggestSeparateFields(recovery, secret, request, result);
+    return result;
+  }
+
+  private static Optional<SecretInCluster> find(RecoveryRequest request)
+      throws IOException, InterruptedException {
+    return SecretInCluster.inKvV2(request.api(), new FullPath(pathOf(request)));
+  }
+
+  private static String pathOf(RecoveryRequest request) {
+    return request.selection().paths().getFirst().path();
   }
 
   /**

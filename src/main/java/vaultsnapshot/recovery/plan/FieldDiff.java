@@ -27,6 +27,14 @@ public sealed interface FieldDiff {
   enum Edit {
     ADD,
     CHANGE,
-    REMOVE
+    REMOVE;
+
+    /** Returns the names of the sensitive fields that get this edit. */
+    public List<String> namesIn(List<FieldDiff> fields) {
+      return fields.stream()
+          .filter(field -> field instanceof Sensitive secret && secret.edit() == this)
+          .map(FieldDiff::name)
+          .toList();
+    }
   }
 }

@@ -60,7 +60,10 @@ public enum Problem implements Note.Code {
   NO_CURRENT_VALUE,
   /** The chosen KV version is soft-deleted. The note's value is its number. */
   LIVE_VERSION_DELETED,
-  /** The cluster has no data for the chosen KV version. The note's value is its number. */
+  /**
+   * The cluster has no data for the chosen KV version. The note's value is its number. If the
+   * secret has no version at all, the note also has its path.
+   */
   LIVE_VERSION_MISSING,
   /** The item needs a mount that no longer exists. The note's path is the mount. */
   MOUNT_MISSING,

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Keeps the few names that are most similar to a mistyped one, in constant memory. */
-final class NearestNames {
+public final class NearestNames {
   private static final int MAX_SHOWN = 8;
 
   private final Set<String> wantedPairs;
@@ -26,6 +26,13 @@ final class NearestNames {
 
   NearestNames(String wanted) {
     this.wantedPairs = pairsIn(wanted);
+  }
+
+  /** Returns the most similar of at least one name. */
+  public static String nearest(String wanted, Collection<String> names) {
+    NearestNames list = new NearestNames(wanted);
+    names.forEach(list::add);
+    return list.nearest.first().name();
   }
 
   static Note list(String wanted, Collection<String> paths) {

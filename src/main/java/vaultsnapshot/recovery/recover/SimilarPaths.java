@@ -154,7 +154,7 @@ record SimilarPaths(SnapshotMounts older) {
                       .limit(MAX_SUGGESTED)
                       .map(FullPath::new)
                       .toList();
-              if (!others.isEmpty()) {
+              if (!others.isEmpty() && !items.contains(path.path())) {
                 notes.add(Problem.SAME_NAME_ELSEWHERE.about(others));
               }
               return notes;

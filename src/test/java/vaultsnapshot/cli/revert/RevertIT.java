@@ -556,7 +556,7 @@ final class RevertIT {
             cli.out(),
             cli.err());
     assertThat(output(run, 0))
-        .contains("roll back to this version")
+        .contains("It was chosen by date")
         .doesNotContain("stays in its history");
     revert(run, 0);
     assertThat(get("held")).isEqualTo("new");

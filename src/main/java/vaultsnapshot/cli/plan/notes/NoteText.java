@@ -67,6 +67,10 @@ public record NoteText(
    * items.
    */
   public String inRow() {
+    if (note.is(SideEffect.ONLY_FIELDS)) {
+      // The row already lists the fields that change.
+      return "keeps all other fields and the metadata";
+    }
     return note.keepsCredentials() ? "keeps its current " + unquoted() : text();
   }
 

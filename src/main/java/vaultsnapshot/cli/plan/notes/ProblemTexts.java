@@ -90,8 +90,10 @@ final class ProblemTexts {
                   note.value(0),
                   note.vault("kv undelete -versions=" + note.value(0), note.ownPath()));
       case LIVE_VERSION_MISSING ->
-          "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
-              .formatted(note.value(0), note.vault("kv metadata get", note.ownPath()));
+          note.note().paths().contains(note.item())
+              ? "Vault has no secret at this path. Check the path. If the secret was deleted, omit --live-version to recover it from a snapshot."
+              : "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
+                  .formatted(note.value(0), note.vault("kv metadata get", note.ownPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
               .formatted(note.paths(), note.includingOthers());

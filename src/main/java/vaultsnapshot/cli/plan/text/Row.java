@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
  * One path in a plan or a result, with its details.
  *
  * @param path the item's Vault path, relative to the user's namespace and without shell quoting
+ * @param source the KV version that the write takes its value from, as a phrase, or an empty string
  * @param notes a supplier of the messages about the item, so that they are only built if the row's
  *     details are rendered
  */
@@ -25,7 +26,8 @@ record Row(
     boolean pause,
     List<FieldDiff> fields,
     List<Times.Written> times,
-    Supplier<List<String>> notes) {
+    Supplier<List<String>> notes,
+    String source) {
   static final String DETAILS = "      ";
 
   /**
@@ -33,6 +35,10 @@ record Row(
    * a separate line for each detail.
    */
   private static final int PLAIN_WIDTH = 100;
+
+  /** The order of edits in a line that may be cut off. */
+  private static final List<FieldDiff.Edit> LOSSES_FIRST =
+      List.of(FieldDiff.Edit.CHANGE, FieldDiff.Edit.REMOVE, FieldDiff.Edit.ADD);
 
   enum Marker {
     CREATE("+", Colour.GREEN),
@@ -55,22 +61,36 @@ record Row(
     }
   }
 
-  Row withNotes(List<String> others) {
-    return new Row(marker, path, pause, fields, times, () -> others);
+  Row(
+      Marker marker,
+      String path,
+      boolean pause,
+      List<FieldDiff> fields,
+      List<Times.Written> times,
+      Supplier<List<String>> notes) {
+    this(marker, path, pause, fields, times, notes, "");
   }
 
-  /** Returns the path with all details, on one line if they fit there. */
+  Row withNotes(List<String> others) {
+    return new Row(marker, path, pause, fields, times, () -> others, source);
+  }
+
+  /** Returns the path with all details, on one line if they fit there and the row has no source. */
   List<Line> lines(Layout layout) {
-    List<String> details = details();
+    List<String> details = details(List.of(FieldDiff.Edit.values()));
     String start = marker.before(SafeText.word(path), pause);
     String joined = (start + "  " + String.join("; ", details)).stripTrailing();
     List<Line> lines = new ArrayList<>();
-    if (joined.length() <= (layout.isPlain() ? PLAIN_WIDTH : layout.width())
-        && !joined.contains("\n")) {
+    int width = layout.isPlain() ? PLAIN_WIDTH : layout.width();
+    if (source.isEmpty() && joined.length() <= width && !joined.contains("\n")) {
       lines.add(new Line(joined, marker.colour));
     } else {
-      lines.add(new Line(start, marker.colour));
-      details.forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
+      String withSource = start + "  " + source;
+      boolean sharesLine = !source.isEmpty() && withSource.length() <= width;
+      lines.add(new Line(sharesLine ? withSource : start, marker.colour));
+      details.stream()
+          .skip(sharesLine ? 1 : 0)
+          .forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
     }
     lines.addAll(policyDiff(layout));
     return lines;
@@ -83,14 +103,21 @@ record Row(
       return all.getFirst();
     }
     String start = marker.before(SafeText.word(path), pause);
-    String details = " " + String.join("; ", details()).lines().findFirst().orElse("") + " ";
+    String details =
+        " " + String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("") + " ";
     int end =
         Math.max(0, details.lastIndexOf(' ', layout.width() - start.length() - "  ...".length()));
     return new Line(start + " " + details.substring(0, end) + " ...", marker.colour);
   }
 
-  private List<String> details() {
-    return Stream.of(written(), edits(), notes.get().stream()).flatMap(texts -> texts).toList();
+  private List<String> details(List<FieldDiff.Edit> order) {
+    return Stream.of(
+            Stream.of(source).filter(text -> !text.isEmpty()),
+            written(),
+            edits(order),
+            notes.get().stream())
+        .flatMap(texts -> texts)
+        .toList();
   }
 
   private Stream<String> written() {
@@ -108,24 +135,24 @@ record Row(
    * a diff instead.
    */
   Stream<String> edits() {
-    List<FieldDiff> secrets = fields.stream().filter(Row::isChangedSecret).toList();
-    if (secrets.size() < 2) {
-      return describeAll(fields.stream());
-    }
+    return edits(LOSSES_FIRST);
+  }
+
+  private Stream<String> edits(List<FieldDiff.Edit> order) {
     return Stream.concat(
-        Stream.of(
-            secrets.stream()
-                .map(field -> SafeText.word(field.name()))
-                .collect(Collectors.joining(", ", "", " (sensitive)"))),
-        describeAll(fields.stream().filter(field -> !isChangedSecret(field))));
+            order.stream().map(this::describeSensitive), fields.stream().map(Row::describe))
+        .filter(text -> !text.isEmpty());
   }
 
-  private static Stream<String> describeAll(Stream<FieldDiff> fields) {
-    return fields.map(Row::describe).filter(text -> !text.isEmpty());
-  }
-
-  private static boolean isChangedSecret(FieldDiff field) {
-    return field instanceof FieldDiff.Sensitive secret && secret.edit() == FieldDiff.Edit.CHANGE;
+  private String describeSensitive(FieldDiff.Edit edit) {
+    String verb =
+        switch (edit) {
+          case ADD -> "add ";
+          case CHANGE -> "replace ";
+          case REMOVE -> "remove ";
+        };
+    List<String> names = edit.namesIn(fields);
+    return names.isEmpty() ? "" : verb + SafeText.words(names);
   }
 
   List<Line> policyDiff(Layout layout) {
@@ -147,13 +174,8 @@ record Row(
           name + " (reordered)";
       case FieldDiff.Members list ->
           name + ":" + members(" -", list.removed()) + members(" +", list.added());
-      case FieldDiff.Sensitive secret ->
-          switch (secret.edit()) {
-            case ADD -> "add " + name + " (sensitive)";
-            case CHANGE -> name + " (sensitive)";
-            case REMOVE -> "remove " + name + " (sensitive)";
-          };
-      case FieldDiff.Document _ -> "";
+
+      case FieldDiff.Sensitive _, FieldDiff.Document _ -> "";
     };
   }
 

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -25,6 +26,7 @@ import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.vault.http.DeniedRequest;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
@@ -254,7 +256,25 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
         change.pause(),
         change.edits(),
         Times.written(change.writeTimes().all(), report),
-        () -> notesOf(change));
+        () -> notesOf(change),
+        sourceOf(change));
+  }
+
+  /** A plan that chose a version by date has only one change, so its notice is about this one. */
+  private String sourceOf(PlannedChange change) {
+    return Stream.concat(
+            change.notes().stream(),
+            report.plan().changes().size() == 1 ? report.plan().notices().stream() : Stream.empty())
+        .filter(
+            note -> note.is(SideEffect.FROM_LIVE_VERSION) || note.is(Notice.VERSION_CHOSEN_BY_DATE))
+        .findFirst()
+        .map(note ->
+            "%s version %s (%s)"
+                .formatted(
+                    change.has(SideEffect.ONLY_FIELDS) ? "from" : "back to",
+                    SafeText.word(note.text(0)),
+                    Times.full(note.text(1))))
+        .orElse("");
   }
 
   private List<String> notesOf(PlannedChange change) {
@@ -269,7 +289,11 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
       notes.add("access change");
     }
     for (Note note : change.notes()) {
-      if (change.comparedWithCurrent().isEmpty() || !PART_OF_COMPARISON.contains(note.code())) {
+      boolean isRepeated =
+          note.is(SideEffect.FROM_LIVE_VERSION)
+              || (!change.comparedWithCurrent().isEmpty()
+                  && PART_OF_COMPARISON.contains(note.code()));
+      if (!isRepeated) {
         notes.add(new NoteText(report, change.path(), withoutHeaderDate(note)).inRow());
       }
     }

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan.text;
 
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -7,6 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -20,6 +22,15 @@ public final class Times {
 
   static String full(Instant time) {
     return inUtc(time) + " UTC";
+  }
+
+  /** Formats the time in a note, which can be any text if someone has edited a saved plan. */
+  static String full(String time) {
+    try {
+      return full(Instant.parse(time));
+    } catch (DateTimeException edited) {
+      return SafeText.word(time);
+    }
   }
 
   /** Formats a time for a place that already names the time zone. */

@@ -56,7 +56,12 @@ public final class LiveVersionRun implements PlannedRun<LiveVersionRun> {
   public static LiveVersionRun planFor(RecoveryRequest request, SecretInCluster secret)
       throws IOException, InterruptedException {
     SecretChoice.LiveVersion wanted = request.choice().liveVersion().orElseThrow();
-    Optional<KvVersion> version = secret.versions().stream().filter(wanted::matches).findFirst();
+    List<KvVersion> versions = secret.versions();
+    if (versions.isEmpty()) {
+      return refusal(
+          request, secret, Problem.LIVE_VERSION_MISSING.about(secret.path(), wanted.number()));
+    }
+    Optional<KvVersion> version = versions.stream().filter(wanted::matches).findFirst();
     if (version.isPresent() && version.get().state() == KvVersion.State.DELETED) {
       return refusal(request, secret, Problem.LIVE_VERSION_DELETED.note(wanted.number()));
     }

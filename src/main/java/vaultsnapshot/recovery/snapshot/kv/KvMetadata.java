@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.AttributionField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KeyMetadataField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KvConfigField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
@@ -39,7 +40,8 @@ public final class KvMetadata {
   private final Map<String, String> custom = new TreeMap<>();
 
   /** The metadata of one version of the secret. A time that isn't set is {@link Instant#EPOCH}. */
-  private record Version(long number, Instant created, Instant deletion, boolean destroyed) {
+  private record Version(
+      long number, Instant created, Instant deletion, boolean destroyed, String author) {
     /**
      * Returns whether the version's deletion time, which can be in the future, had passed when the
      * snapshot was taken. It allows one more second, because a snapshot's time is rounded to
@@ -126,7 +128,12 @@ public final class KvMetadata {
               entry.number(MapEntryField.KEY),
               instant(version.message(VersionMetadataField.CREATED_TIME)),
               instant(version.message(VersionMetadataField.DELETION_TIME)),
-              version.number(VersionMetadataField.DESTROYED) != 0));
+              version.number(VersionMetadataField.DESTROYED) != 0,
+              // Many versions share a few authors.
+              version
+                  .message(VersionMetadataField.CREATED_BY)
+                  .text(AttributionField.ACTOR)
+                  .intern()));
     }
     message
         .messages(KeyMetadataField.CUSTOM_METADATA)
@@ -273,7 +280,7 @@ public final class KvMetadata {
       Version old =
           earlier
               .version(now.number())
-              .orElse(new Version(now.number(), now.created(), Instant.EPOCH, false));
+              .orElse(new Version(now.number(), now.created(), Instant.EPOCH, false, now.author()));
       boolean isNew = now.number() > earlier.currentVersion;
       boolean hasNewEnd = !now.deletion().equals(old.deletion());
       boolean isDeleted = isDeleted(now.number(), takenAt);
@@ -341,7 +348,8 @@ public final class KvMetadata {
                 version.number(),
                 version.created(),
                 KvVersion.State.of(version.destroyed(), version.isDeletedBy(takenAt)),
-                version.number() == currentVersion))
+                version.number() == currentVersion,
+                Optional.of(version.author()).filter(name -> !name.isEmpty())))
         .toList();
   }
 

@@ -1,13 +1,17 @@
 package vaultsnapshot.recovery.snapshot.kv;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A version in a KV v2 secret's metadata.
  *
  * @param isCurrent whether it is the secret's newest version
+ * @param author the display name of the token that wrote it, if the server records that. Clients
+ *     can influence this text
  */
-public record KvVersion(long number, Instant writtenAt, State state, boolean isCurrent) {
+public record KvVersion(
+    long number, Instant writtenAt, State state, boolean isCurrent, Optional<String> author) {
 
   public enum State {
     READABLE,

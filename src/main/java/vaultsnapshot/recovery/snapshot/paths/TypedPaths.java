@@ -38,6 +38,17 @@ public final class TypedPaths {
     }
   }
 
+  /**
+   * Translates a path without a snapshot, so the caller must check that no secret has the typed
+   * name.
+   *
+   * @param engines each KV engine's kind, by its full path
+   */
+  public static Optional<Translation> translateKv(
+      Map<String, String> engines, String namespace, String typed) {
+    return new PathTranslator(engines, namespace, /* openBao= */ false).translate(typed);
+  }
+
   /** Returns whether a path has a policy's wildcard: a + segment or a final *. */
   public static boolean hasWildcard(String path) {
     return ("/" + path + "/").contains("/+/") || path.endsWith("*");

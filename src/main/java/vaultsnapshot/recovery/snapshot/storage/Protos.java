@@ -169,8 +169,16 @@ public final class Protos {
     public static final int CREATED_TIME = 1;
     public static final int DELETION_TIME = 2;
     public static final int DESTROYED = 3;
+    public static final int CREATED_BY = 4;
 
     private VersionMetadataField() {}
+  }
+
+  /** {@code Attribution} in the {@code types.proto} of Vault's KV plugin: who made a change. */
+  public static final class AttributionField {
+    public static final int ACTOR = 1;
+
+    private AttributionField() {}
   }
 
   /** {@code Version} in the KV plugin's {@code types.proto}: one version's data. */

@@ -119,7 +119,7 @@ public final class LiveMounts {
    * Lists a namespace's mounts. Any token may read {@code sys/internal/ui/mounts}, but it shows
    * only the mounts that the token may use.
    */
-  private List<LiveMount> list(String namespace) throws IOException, InterruptedException {
+  public List<LiveMount> list(String namespace) throws IOException, InterruptedException {
     List<LiveMount> mounts = byNamespace.get(namespace);
     if (mounts == null) {
       JsonObject usable = api.in(namespace).readIfAllowed("sys/internal/ui/mounts");

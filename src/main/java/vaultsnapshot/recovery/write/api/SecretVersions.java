@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -60,7 +61,10 @@ final class SecretVersions {
         number,
         createdTime(number),
         KvVersion.State.of(isDestroyed(number), isDeleted(number)),
-        number == current);
+        number == current,
+        Json.object(Json.objectOrEmpty(versions, Long.toString(number)), "created_by")
+            .flatMap(by -> Json.text(by, "actor"))
+            .filter(actor -> !actor.isEmpty()));
   }
 
   int count() {

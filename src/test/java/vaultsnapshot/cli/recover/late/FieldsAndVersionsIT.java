@@ -50,7 +50,14 @@ final class FieldsAndVersionsIT {
     put("searched", "{'a':'2','b':'2'}");
     cluster.backUpUntil(3);
     put("searched", "{'a':'2','b':'3'}");
-    List<String> dropped = names("dropped", 10);
+    List<String> dropped = names("dropped", 16);
+    vault.enable("plain", "kv1");
+    vault.write("plain/db", OLD);
+    names("large", 3).forEach(name -> put(name, withSettings("VALUE-old")));
+    put("other/dropped7", OLD);
+    put("unlabelled", OLD);
+    vault.write("secret/metadata/unlabelled", "{'custom_metadata':{'owner':'first'}}");
+    putAsDeployJob("authored");
     List<String> stale = names("stale", 2);
     List<String> rotated = names("rotated", 5);
     Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked"))
@@ -68,6 +75,14 @@ final class FieldsAndVersionsIT {
         .forEach(name -> put(name, ROTATED, "{'password':'VALUE-bad'}"));
     put("searched", "{'a':'3','b':'4'}");
     put("labelled", ONLY_PASSWORD);
+    names("large", 3).forEach(name -> put(name, ONLY_PASSWORD));
+    vault.write("plain/db", ONLY_PASSWORD);
+    put("unlabelled", ROTATED);
+    vault.write("secret/metadata/unlabelled", "{'custom_metadata':{}}");
+    put("dropped10", "{'port':5432}");
+    vault.delete("secret/metadata/authored");
+    putAsDeployJob("authored");
+    put("authored", ONLY_PASSWORD);
     vault.delete("secret/metadata/reused");
     put("reused", "{'other':'VALUE'}", ONLY_PASSWORD);
     put("marked", ROTATED, ROTATED, ONLY_PASSWORD);
@@ -78,6 +93,20 @@ final class FieldsAndVersionsIT {
 
   private static List<String> names(String prefix, int count) {
     return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+  }
+
+  /** Returns a value with 30 fields. */
+  private static String withSettings(String password) {
+    JsonObject value = Json.of("password", password);
+    names("setting_", 29).forEach(name -> value.addProperty(name, "VALUE"));
+    return value.toString();
+  }
+
+  private static void putAsDeployJob(String name) {
+    JsonObject request = Json.of("display_name", "deploy");
+    String token =
+        vault.admin().post("auth/token/create", request).auth().get("client_token").getAsString();
+    vault.admin().withToken(token).post("secret/data/" + name, Json.of("data", json(OLD)));
   }
 
   private static String withPort(String value) {
@@ -121,13 +150,113 @@ final class FieldsAndVersionsIT {
         .containsPattern("host +missing")
         .containsPattern("password +has another value");
     assertThat(recover(0, "dropped1", KEYS, "y", "f", "host username", "y"))
-        .contains("only the missing fields, type f");
+        .contains("add host, username; replace password");
     recover(0, "dropped2 --field host --field username" + BEFORE, "y");
     assertThat(recover(0, "dropped3 --field host --field username", KEYS, "y", "y"))
         .contains("lacks host, username");
     recover(0, "dropped4" + BEFORE, "f host username", "n", KEYS, "y");
 
     names("dropped", 5).forEach(name -> assertReads(name, ROTATED));
+  }
+
+  @Test
+  void oneKeyRecoversAllMissingFields() {
+    recover(0, "large0" + BEFORE, "m", "y");
+    recover(0, "large1", KEYS, "y", "m", "y");
+    recover(0, "large2", KEYS, "v", "1", "m", "y");
+    run(0, List.of("recover", "plain/db"), KEYS, "y", "m", "y");
+
+    names("large", 3).forEach(name -> assertReads(name, withSettings("VALUE-new")));
+    assertThat(vault.read("plain/db")).isEqualTo(json(ROTATED));
+  }
+
+  @Test
+  void oneKeyKeepsAnAddedFieldAndStillWarnsOfLaterVersions() {
+    assertThat(recover(0, "dropped10" + BEFORE, "m", "y"))
+        .containsSubsequence(
+            "remove port", "[m]issing", "a later one may have newer values", "Type v")
+        .containsOnlyOnce("[m]issing");
+    assertReads("dropped10", withPort(OLD));
+  }
+
+  @Test
+  void oneKeyCorrectsAChoiceOfTheWrongField() {
+    recover(0, "dropped11" + BEFORE, "f password", "m", "y");
+    assertReads("dropped11", ROTATED);
+  }
+
+  @Test
+  void oneKeyIsNotOfferedIfOnlyALabelIsMissing() {
+    assertThat(recover(3, "unlabelled" + BEFORE, "n", KEYS, "q"))
+        .contains("[f]ields", "custom_metadata")
+        .doesNotContain("[m]");
+  }
+
+  @Test
+  void typoIsRetriedAtEveryQuestion() {
+    assertThat(recover(3, "dropped12" + BEFORE, "VALUE", "VALUE", "VALUE"))
+        .contains("Type y, n", "Nothing was changed")
+        .doesNotContain("Standard input ended");
+    assertThat(recover(3, "dropped12" + BEFORE, "", KEYS, "q")).contains("[d]etails");
+    assertThat(recover(0, "dropped12", KEYS, "q")).doesNotContain("Type y");
+    assertThat(recover(3, "absent", KEYS, "VALUE", "y"))
+        .contains("Type y or n.", "None of the searched");
+    recover(0, "dropped12", KEYS, "VALUE", "y", "y");
+    recover(0, "dropped13" + BEFORE, "VALUE", "y");
+
+    Stream.of("dropped12", "dropped13").forEach(name -> assertReads(name, OLD));
+  }
+
+  @Test
+  void unknownFieldIsNamedOnlyByItsPosition() {
+    assertThat(recover(3, "dropped7" + BEFORE, "f hots", "host usrname", "", "q"))
+        .containsSubsequence("Name 1 ", "nearest is host.", "Name 2 ", "nearest is username.")
+        .doesNotContain("hots", "usrname");
+  }
+
+  @Test
+  void fieldsWithCommasGetTheRightOptions() {
+    String options = "--field host --field username";
+    assertThat(recover(3, "dropped7 --field host,username" + BEFORE, KEYS, "n"))
+        .contains(options, "Search ")
+        .doesNotContain("other/dropped7", "--live-version");
+    assertThat(recover(3, "dropped7 --field host,username --live-version 1")).contains(options);
+    assertThat(recover(3, "dropped7 --field host,typo --live-version 1"))
+        .contains("--field takes one name")
+        .doesNotContain("--field typo");
+  }
+
+  @Test
+  void liveVersionHelpsWithPaths() {
+    Result script =
+        new CommandRunner(cluster.variables())
+            .run("recover", "secret/data/dropped14", "--live-version=1", "--yes");
+    assertThat(output(script, 3))
+        .contains("use secret/dropped14 instead", "no secret at this path")
+        .doesNotContain("destroyed");
+    assertThat(recover(0, "data/dropped14 --live-version 1", "y", "y"))
+        .contains("Continue with secret/dropped14?");
+    run(
+        0,
+        List.of("recover", "https://127.0.0.1/v1/secret/data/dropped15", "--live-version=1"),
+        "y",
+        "y");
+    put("data/literal", OLD, ROTATED);
+    recover(0, "data/literal --live-version 1", "y");
+
+    Stream.of("dropped14", "dropped15", "data/literal").forEach(name -> assertReads(name, OLD));
+  }
+
+  @Test
+  void versionsNameTheirAuthorsIfTheServerRecordsThem() {
+    String screen = recover(3, "authored" + BEFORE, KEYS, "v", "", "q");
+
+    if (vault.read("secret/metadata/authored").toString().contains("created_by")) {
+      assertThat(screen)
+          .containsPattern("2  .*  root .*\n +1  .*  token-deploy .*\n +s1  .*  token-deploy ");
+    } else {
+      assertThat(screen).containsPattern("\\(UTC\\) +CHANGES");
+    }
   }
 
   @Test

@@ -243,7 +243,7 @@ final class PromptsIT {
                 terminal
                     .screensOf(recent, "vault-snapshot recover secret/app", "n", "q")
                     .getFirst())
-            .contains(packed(ADDRESS, "No downtime", "roll back to this version"));
+            .contains(packed(ADDRESS, "No downtime", "Answer n to do that"));
       }
     }
   }

@@ -42,6 +42,7 @@ final class ScreensIT {
     configureStaff("https://right.invalid");
     Stream.of("kiosk/smtp", "kiosk/printer", "intact").forEach(name -> put(name, "right"));
     vault.write("fleet/gps", "{'value':'right'}");
+    vault.write("apps/data/db", "{'data':{'host':'db','user':'app','password':'old'}}");
     Stream.of("courier", "spare").forEach(name -> setup.policy(name, MAPS + ROUTES));
     vault.write("auth/approle/role/depot", "{'token_policies':'courier,routes'}");
     vault.write("auth/approle/role/van", "{'token_policies':'courier','token_ttl':'1h'}");
@@ -95,6 +96,7 @@ final class ScreensIT {
         "src/test/resources/screens/" + name + ".txt",
         ("$ vault-snapshot " + command + "\n" + screen)
             .replace(cluster.variables().get("SNAPSHOT_BUCKET"), "BUCKET")
+            .replaceAll("vault-cluster-\\w+", "NAME")
             .replaceAll("(?<=127\\.0\\.0\\.1:)\\d+", "PORT")
             .replaceAll("\\d{8}T\\d{6}Z(-\\d\\b)?", "STAMP")
             .replaceAll("\\d{4}-\\d\\d-\\d\\d", "YYYY-MM-DD")
@@ -113,6 +115,14 @@ final class ScreensIT {
   @Test
   void valueThatASearchFinds() throws Exception {
     assertScreen("search", "recover apps/kiosk/smtp", "y", "y");
+  }
+
+  @Test
+  void droppedFields() throws Exception {
+    // A version within a second of the snapshot can't be chosen by date.
+    Thread.sleep(1_100);
+    vault.write("apps/data/db", "{'data':{'password':'new'}}");
+    assertScreen("dropped-fields", "recover apps/db", "m", "y");
   }
 
   @Test
