@@ -15,7 +15,6 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
-import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -133,7 +132,7 @@ public record MultipartUploads(Bucket bucket) {
   public List<MultipartUpload> unfinished() throws BucketException, InterruptedException {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
-            .encodingType(EncodingType.URL)
+            .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
             .bucket(bucket.settings().bucket())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();

@@ -19,6 +19,8 @@ public final class ObjectPages {
     progress = new ListingProgress(bucket.settings());
     request = bucket.listRequest(bucket.settings().keyPrefix());
     startAfter.map(bucket.settings()::fullKey).ifPresent(request::startAfter);
+    // The response repeats this key too, which includes the prefix.
+    startAfter.ifPresent(key -> request.encodingType(bucket.encodingFor(key)));
   }
 
   public boolean hasNext() {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.core.config.StorageSettings;
 
 final class ListingProgressTest {
   enum Listing {
@@ -51,8 +52,21 @@ final class ListingProgressTest {
     assertThat(s3.requests(".*")).hasSameSizeAs(pages);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void prefixWithAPercentSignIsListedWithoutEncoding(Listing listing) throws Exception {
+    s3.answering(".*", page(false, ""));
+
+    list(listing, s3.bucket(new StorageSettings("backups", "100%", true)));
+
+    assertThat(s3.requests(".*")).singleElement().asString().doesNotContain("encoding-type");
+  }
+
   private List<?> list(Listing listing) throws Exception {
-    Bucket bucket = s3.bucket(FakeBucket.SETTINGS);
+    return list(listing, s3.bucket(FakeBucket.SETTINGS));
+  }
+
+  private static List<?> list(Listing listing, Bucket bucket) throws Exception {
     return switch (listing) {
       case OBJECTS -> bucket.list();
       case VERSIONS -> bucket.listDeleted();

@@ -117,6 +117,19 @@ final class TimelineTest {
   }
 
   @Test
+  void jumpOverAFolderWithAPercentSignAsksForNoEncoding() throws Exception {
+    for (int i = 0; i < 1_500; i++) {
+      bucket.put("logs%/" + i, new byte[0], Map.of());
+    }
+
+    assertThat(timeline().skippedFolders()).containsExactly("logs%/");
+    assertThat(bucket.requests(".*start-after.*"))
+        .singleElement()
+        .asString()
+        .doesNotContain("encoding-type");
+  }
+
+  @Test
   void requestsForSkippedFoldersAreBounded() {
     bucket.answering(
         FakeBucket.LIST,
