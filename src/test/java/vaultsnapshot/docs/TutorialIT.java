@@ -43,6 +43,13 @@ final class TutorialIT {
   private static final Pattern QUESTION =
       Pattern.compile("(?:key (\\d) of \\d \\(hidden\\):|name\\s+\\((\\S+)\\):|\\[y/N]) $");
 
+  private static final Pattern SUGGESTED = Pattern.compile("(?m)^  (vault-snapshot .*)");
+  private static final Pattern ROW_OF_DELETION =
+      Pattern.compile("(?m)^ *(\\d+) .* - secret/payments/db");
+
+  /** Stands for the last command that the CLI has suggested. */
+  private static final String PASTE = "PASTE";
+
   /** As {@code ./demo --shell}, but without a build, which would replace the jar of other tests. */
   private static final String START =
       "import sys; from local import console, playground, program; console.run_main(lambda: playground.run([*sys.argv[1:], *program.options()]), 'demo')";
@@ -62,7 +69,12 @@ final class TutorialIT {
     tutorial = Page.read("docs/tutorial.md");
     Queue<String> lines =
         new ArrayDeque<>(List.of("sh -c 'echo waiting$((1 + 1)); exec sleep 200'", "set -e"));
-    tutorial.commands().lines().skip(1).forEach(lines::add);
+    for (String command : tutorial.commands().lines().skip(1).toList()) {
+      lines.add(command);
+      if (command.contains("diff --since")) {
+        lines.addAll(followAdviceAndLoseTheSecretAgain());
+      }
+    }
     lines.addAll(
         List.of(
             "env",
@@ -78,10 +90,30 @@ final class TutorialIT {
               if (text.endsWith(PROMPT)) {
                 processes = processesIn(home);
                 folders = workFoldersOf(processes);
-                return lines.remove();
+                String line = lines.remove();
+                return line.equals(PASTE) ? lastMatch(SUGGESTED, text) : line;
               }
               return text.endsWith("waiting2\r\n") ? Terminal.CTRL_C : answer(text);
             });
+  }
+
+  private static List<String> followAdviceAndLoseTheSecretAgain() {
+    String readSmtp = "\"$(vault kv get secret/mailer/smtp)\"";
+    return List.of(
+        "rotated=" + readSmtp,
+        PASTE,
+        "echo advice recovered $(vault kv get -field=password secret/payments/db)",
+        "echo rotation $([ \"$rotated\" = " + readSmtp + " ] && echo kept)",
+        tutorial.command("vault kv metadata delete"));
+  }
+
+  private static String lastMatch(Pattern pattern, String output) {
+    return pattern.matcher(Terminal.screenOf(output)).results().toList().getLast().group(1);
+  }
+
+  @Test
+  void printedAdviceRevertsTheDeletionAndKeepsTheRotation() {
+    assertThat(screen).contains("advice recovered correct-horse", "rotation kept");
   }
 
   @Test
@@ -137,6 +169,9 @@ final class TutorialIT {
   }
 
   private static String answer(String text) {
+    if (text.endsWith("[q]uit: ")) {
+      return lastMatch(ROW_OF_DELETION, text);
+    }
     Matcher question = QUESTION.matcher(text.substring(Math.max(0, text.length() - 80)));
     if (!text.endsWith(" ") || !question.find()) {
       return "";

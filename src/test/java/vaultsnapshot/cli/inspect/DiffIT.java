@@ -224,10 +224,7 @@ final class DiffIT {
             row("15", secondHalf));
     assertThat(result.err())
         .startsWith("Downloading 4 snapshots (")
-        .contains(
-            "snapshot 4 of 4",
-            "add --path PATH or --json",
-            "vault-snapshot diff s3://diff/prod/2025");
+        .contains("snapshot 4 of 4", "add --path PATH or --json", "any row's FROM and UNTIL");
   }
 
   @Test

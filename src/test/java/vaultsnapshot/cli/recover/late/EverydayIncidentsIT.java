@@ -92,6 +92,7 @@ final class EverydayIncidentsIT {
   }
 
   private static void createIntactSecrets() {
+    cluster.put("intact", "retired");
     cluster.put("intact", "right");
     new BaoSetup(vault.admin()).policy("reader", READER);
     Map.of("plain", "kv1", "expiring", "kv2").forEach(vault::enable);
@@ -309,6 +310,19 @@ final class EverydayIncidentsIT {
   private static String paste(String screen, String text, String... answers) {
     assertThat(commands(screen, text)).as(screen).isNotEmpty();
     return run(commands(screen, text).getFirst().replaceFirst(".*?vault-snapshot ", ""), answers);
+  }
+
+  @Test
+  void deadEndSuggestsThePreviousVersionLast() {
+    for (String screen :
+        List.of(
+            run("recover secret/intact", "y"),
+            output(cluster.script("recover secret/intact"), 0))) {
+      List<String> suggested = commands(screen, "vault-snapshot");
+
+      assertThat(suggested.getFirst()).contains(" diff ");
+      assertThat(suggested.getLast()).contains("--live-version 1");
+    }
   }
 
   @Test

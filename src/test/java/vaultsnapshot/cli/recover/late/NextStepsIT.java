@@ -13,20 +13,15 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
@@ -98,47 +93,44 @@ final class NextStepsIT {
     assertThat(vault.mayRead(logInAnn(), "kv/app")).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", "team/"})
-  void deletedMountOrNamespaceOutweighsLaterRotations(String namespace) throws Exception {
-    try (BackedUpCluster other = new BackedUpCluster(3, LocalCluster.start(Product.OPENBAO, 1))) {
-      List<String> rotated =
-          IntStream.range(0, 20).mapToObj(number -> "password" + number).toList();
-      other.vault.enable("secret", "kv2");
-      rotated.forEach(name -> other.put(name, "old"));
-      other.vault.write("sys/namespaces/team", "{}");
-      other.vault.write(namespace + "sys/mounts/apps", "{'type':'kv'}");
-      IntStream.range(0, 30)
-          .forEach(number -> other.vault.write(namespace + "apps/s" + number, "{'a':'b'}"));
-      other.backUpUntil(3);
-      String deleted = namespace.isEmpty() ? "sys/mounts/apps" : "sys/namespaces/team";
-      other.vault.delete(deleted);
-      Waiting.until("the deletion ends", Duration.ofMinutes(1), () -> !other.vault.has(deleted));
-      other.backUpUntil(2);
-      rotated.forEach(name -> other.put(name, "new"));
-      other.backUpUntil(1);
+  @Test
+  void historySuggestsTheOnlyIntervalWithSomethingToRevert() {
+    String screen = output(cluster.script("diff --since 90m"), 0);
 
-      String screen = OperatedCluster.output(other.script("diff --since 6h"), 0);
+    assertThat(commands(screen, "vault-snapshot"))
+        .hasSize(2)
+        .allSatisfy(
+            command -> assertThat(command).contains(cluster.key(2)).endsWith(cluster.key(1)));
+  }
 
-      assertThat(BackedUpCluster.commands(screen, " undo "))
-          .singleElement()
-          .asString()
-          .contains(other.key(3))
-          .endsWith(other.key(2));
+  @Test
+  void historyOffersThePickerOnlyOnATerminalForSeveralWholeIntervals() {
+    for (Result result :
+        List.of(
+            cluster.script("diff --since 6h"),
+            cluster.atPrompt("diff --since 6h --path identity/"),
+            cluster.atPrompt("diff --since 45m"))) {
+      assertThat(output(result, 0))
+          .contains("any row's FROM and UNTIL")
+          .doesNotContain("vault-snapshot undo", "vault-snapshot diff");
     }
   }
 
   @Test
-  void historySuggestsAnUndoOfTheWorstInterval() throws Exception {
+  void historyLetsTheUserPickAmongSeveralIntervals() throws Exception {
     String screen = cluster.type("vault-snapshot diff --since 6h");
     assertThat(screen).contains("+ sys/quotas/rate-limit/generous, and 5 more added");
-    String command = commands(screen, " undo ").getFirst();
-    assertThat(command).endsWith(cluster.key(3));
-    assertThat(output(cluster.script(command.replace("vault-snapshot ", "") + " --dry-run"), 0))
-        .contains("4 to update");
+    assertThat(commands(screen, "vault-snapshot")).containsExactly("vault-snapshot undo");
+    String[] row =
+        screen
+            .lines()
+            .filter(line -> line.contains("acl/four"))
+            .findFirst()
+            .orElseThrow()
+            .split(" +", -1);
 
-    String words = command.replace("vault-snapshot ", "") + " --confirm " + HOST;
-    output(cluster.script(words), 0);
+    assertThat(output(cluster.script("undo %s %s --confirm %s".formatted(row[0], row[1], HOST)), 0))
+        .contains("4 to update");
 
     assertThat(POLICIES)
         .allSatisfy(name ->
