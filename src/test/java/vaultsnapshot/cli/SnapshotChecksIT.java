@@ -3,12 +3,15 @@ package vaultsnapshot.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.ClusterWithKms.succeed;
+import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
 
 import com.google.gson.JsonArray;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -218,6 +221,79 @@ final class SnapshotChecksIT {
     plan.json().add("notices", new JsonArray());
     Files.writeString(saved, plan.json().toString());
     assertThat(succeed(run(apply + history())).out()).contains(INDEX_DROPS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover kv/db --overwrite --snapshot", "undo"})
+  void tierWithOtherNodesWarnsInASavedPlan(String command) throws IOException {
+    String warning = "daily/a.snap has none of the nodes of manual.snap";
+    byte[] earlier =
+        dated(
+            new CraftedSnapshot(open(ofStaging)).withRaftIndex(1).archive(),
+            Instant.now().minus(Duration.ofDays(9)));
+    Buckets.put(bucket, "cron/manual.snap", Files.write(newFile(), earlier));
+    Buckets.put(bucket, "cron/daily/a.snap", genuine);
+    Path saved = newFile();
+    String apply = command.split(" ", -1)[0] + " --dry-run --plan " + saved;
+
+    assertThat(succeed(run(command + " newest --out " + saved + history())).err())
+        .containsOnlyOnce(warning);
+
+    assertThat(succeed(run("show " + saved)).out()).contains(warning);
+    assertThat(succeed(run(apply)).out()).contains(warning);
+  }
+
+  @Test
+  void tierWithAFailedBackupStopsARestore() throws IOException {
+    Buckets.put(bucket, "cron/20270102T010000Z/vault.snap", genuine);
+    Buckets.put(
+        bucket,
+        "cron/20270102T020000Z/vault.snap",
+        Files.writeString(newFile(), "{\"errors\":[]}"));
+
+    Result refused = run("restore newest --dry-run" + history());
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("may be a better match: 20270102T020000Z/vault.snap");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tierCopyOfATruncatedLatestHasItsKmsKeyChecked(boolean isOwn) throws IOException {
+    byte[] earlier = dated(Files.readAllBytes(old), Instant.now().minus(Duration.ofDays(1)));
+    // A lower index would get the tier skipped.
+    byte[] whole =
+        new CraftedSnapshot(open(isOwn ? genuine : ofStaging)).withRaftIndex(1_000_000).archive();
+    Buckets.put(bucket, "cron/daily/1.snap", Files.write(newFile(), earlier));
+    Buckets.put(bucket, "cron/daily/2.snap", Files.write(newFile(), whole));
+    Buckets.put(bucket, "cron/latest.snap", Files.write(newFile(), Arrays.copyOf(whole, 5_000)));
+
+    Result plan = succeed(run("recover kv/db --overwrite --dry-run" + history()));
+
+    assertThat(plan.err() + plan.out()).contains("daily/2.snap", "1 to update");
+    if (isOwn) {
+      assertThat(plan.err()).doesNotContain("seal key", "Warning");
+    } else {
+      assertThat(plan.err()).contains(OTHER_KEY, "daily/1.snap");
+    }
+  }
+
+  @Test
+  void tierCopyDoesNotDisturbASavedPlanOfLatest() throws IOException {
+    Buckets.put(bucket, "cron/daily/1.snap", genuine);
+    Buckets.put(bucket, "cron/latest.snap", genuine);
+    Path saved = newFile();
+    succeed(run("recover kv/db --overwrite --out " + saved + history()));
+    assertThat(Files.readString(saved)).contains("cron/latest.snap").doesNotContain("daily/");
+
+    try {
+      succeed(run("recover --yes --plan " + saved + history()));
+
+      assertThat(new KvStore(production.admin(), "kv").read("db"))
+          .contains(Map.of("role", "writer"));
+    } finally {
+      fill(production, "nothing");
+    }
   }
 
   @Test

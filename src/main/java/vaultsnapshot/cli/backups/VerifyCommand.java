@@ -181,13 +181,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private List<Dated> verifyHistory() throws IOException, InterruptedException {
     try (ExternalHistory history = ExternalHistory.of(context).orElseThrow()) {
-      OptionalInt newest = history.positionOf(entry -> !history.isIgnorable(entry));
+      OptionalInt newest = history.positionOf(entry -> !history.onlyWarns(entry));
       if (newest.isEmpty()) {
         throw new ExplainedException(history.notFound(context));
       }
       List<SnapshotHistory.Entry> entries = new ArrayList<>();
       for (SnapshotHistory.Entry entry : history.withCopiesSince(since.orElse(Instant.MIN))) {
-        if (history.isIgnorable(entry)) {
+        if (history.onlyWarns(entry)) {
           context.warn(
               "Warning: Skipped %s. %s"
                   .formatted(

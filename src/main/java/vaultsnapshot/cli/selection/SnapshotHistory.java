@@ -50,7 +50,7 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns why a snapshot can't be read now, or nothing if it is readable. */
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
-  /** Returns whether an entry is unreadable, but only deserves a warning. */
+  /** Returns whether an entry is unreadable, and a search goes on as if it weren't there. */
   default boolean isIgnorable(Entry entry) {
     return false;
   }

@@ -45,7 +45,9 @@ public record TimeMatch(
         .filter(other ->
             other.state() != HistoryFile.State.EMPTY
                 && other.state() != HistoryFile.State.MISDATED
-                && !other.isIgnorable())
+                && !other.onlyWarns())
+        // After a bulk copy, an old failure can have been stored last.
+        .filter(other -> !Subfolders.hasEarlierTimestamp(other.name(), file.name()))
         .toList();
   }
 }

@@ -36,6 +36,7 @@ abstract class HistoryFixture {
   final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   private static final List<String> ENDPOINTS =
       List.of("aws.endpointUrl", "aws.endpointUrlS3", "aws.endpointUrlKms");
+  static final byte[] CURL_ERROR = "{\"errors\":[\"permission denied\"]}".getBytes(UTF_8);
   static final byte[] ENCRYPTED = Arrays.copyOf("age-encryption.org/v1\n".getBytes(UTF_8), 2_000);
 
   @AutoClose final FakeBucket bucket = new FakeBucket().withPages();
@@ -90,6 +91,19 @@ abstract class HistoryFixture {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(1, List.of("--history", history()));
     return runPlain(exitCode, List.of(), words.toArray(String[]::new));
+  }
+
+  /** Checks which snapshot a restore test selects, and returns its messages. */
+  String selectStrictly(String expected) {
+    String messages = restoreTest(1);
+    assertThat(messages).contains("snapshot=" + history() + expected + " ");
+    return messages;
+  }
+
+  /** Runs a restore test that ends after its selection, because every snapshot is too old. */
+  String restoreTest(int exitCode) {
+    variables.put("PATH", System.getenv("PATH"));
+    return run(exitCode, "open", "--record", "--max-age", "1m", "newest", "--", "true").err();
   }
 
   /** Runs a command. A negative exit code accepts any. */

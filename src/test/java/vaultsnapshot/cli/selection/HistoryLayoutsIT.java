@@ -27,7 +27,6 @@ import vaultsnapshot.recovery.trust.Neighbors;
 
 /** The subfolders and other files that {@code --history} finds beside snapshots. */
 final class HistoryLayoutsIT extends HistoryFixture {
-  private static final byte[] CURL_ERROR = "{\"errors\":[\"permission denied\"]}".getBytes(UTF_8);
 
   @ParameterizedTest
   @EnumSource
@@ -122,7 +121,7 @@ final class HistoryLayoutsIT extends HistoryFixture {
     store("daily/new.snap", 1, 20);
     store("hourly/new.snap", Arrays.copyOf(snapshot(1, 20), 5_000), ago(1));
     store("2027/old.snap", 2, 10);
-    store("weekly/old.snap", gzip(snapshot(2, 10)), ago(2));
+    store("weekly/old.snap", snapshot(2, 10), ago(2));
 
     assertThat(run(0, "verify").out()).contains("daily/new.snap");
     assertThat(run(0, "verify", "new.snap").out()).contains("daily/new.snap");
@@ -346,24 +345,11 @@ final class HistoryLayoutsIT extends HistoryFixture {
   }
 
   @Test
-  void bystanderIsNoSnapshotToSearch() throws Exception {
+  void ignorableFileIsNoSnapshotToSearch() throws Exception {
     store("daily/etc.age", ENCRYPTED, ago(5));
     store("a.snap", 1, 10);
 
     assertThat(OlderSnapshots.before(context(), open(), history() + "a.snap")).isEmpty();
-  }
-
-  /** Checks which snapshot a restore test selects, and returns its messages. */
-  private String selectStrictly(String expected) {
-    String messages = restoreTest(1);
-    assertThat(messages).contains("snapshot=" + history() + expected + " ");
-    return messages;
-  }
-
-  /** Runs a restore test that ends after its selection, because every snapshot is too old. */
-  private String restoreTest(int exitCode) {
-    variables.put("PATH", System.getenv("PATH"));
-    return run(exitCode, "open", "--record", "--max-age", "1m", "newest", "--", "true").err();
   }
 
   private SnapshotHistory open() throws Exception {

@@ -69,6 +69,11 @@ public final class CraftedSnapshot {
         .with("core/versions/" + number, Json.of("TimestampInstalled", "2026-12-01T00:00:00Z"));
   }
 
+  public CraftedSnapshot withRaftIndex(long index) {
+    meta.addProperty("Index", index);
+    return this;
+  }
+
   /** Moves the seal's records to the places in OpenBao's design for several seals. */
   public CraftedSnapshot withMovedSeal() {
     records.put("core/seals/default/shamir-config", records.remove("core/seal-config"));
