@@ -146,7 +146,10 @@ record SnapshotRecovery(
       ApprovalPrompt prompt = execution.promptFor(prepared);
       SecretMenu.Offer offer = menu.offerFor(prepared.plan()).and(older);
       prompt.offer(offer.choices(), offer.hints());
-      review = execution.review(prompt);
+      review =
+          planned.origin().isChosen()
+              ? execution.review(prompt)
+              : RetryAdvice.review(execution, prompt);
       prepared = (PreparedRecover) prompt.run();
     }
     if (!(review instanceof Answer.Older)) {

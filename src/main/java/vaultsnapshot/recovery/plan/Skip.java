@@ -46,6 +46,13 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     return reasons.stream().anyMatch(note -> note.is(code));
   }
 
+  /** Returns whether a mount can only be recovered after a manual step. */
+  public boolean blocksMount() {
+    return category == Category.BLOCKER
+        && path.isFolder()
+        && (has(Problem.ERROR) || has(Problem.PLUGIN_MISSING));
+  }
+
   public boolean isFailure() {
     return switch (category) {
       case BLOCKER, CONFLICT, FAILED, NEEDS_REPAIR, ABSENT -> true;

@@ -29,7 +29,6 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -346,9 +345,7 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
     notes.addAll(ReasonTexts.remedies(reasons, placement));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
-    if (skip.category() == Category.BLOCKER
-        && skip.path().isFolder()
-        && (skip.has(Problem.ERROR) || skip.has(Problem.PLUGIN_MISSING))) {
+    if (skip.blocksMount()) {
       report
           .suggestions()
           .command(SuggestedCommand::again)

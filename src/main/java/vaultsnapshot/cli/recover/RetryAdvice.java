@@ -1,0 +1,59 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.Review;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+
+/**
+ * Ends an incomplete run with the command that retries it, if a search has found its snapshot. Many
+ * errors say to run the command again, but as typed, it would start at a newer snapshot, which can
+ * have the damage.
+ */
+final class RetryAdvice {
+  private RetryAdvice() {}
+
+  /** Reviews and applies a plan from a search, and advises a retry if that fails or is stopped. */
+  static Review review(PlanExecution execution, ApprovalPrompt prompt)
+      throws IOException, InterruptedException {
+    boolean needsAdvice = true;
+    try {
+      Review review = execution.review(prompt);
+      needsAdvice =
+          review instanceof Review.Ended(RunResult result)
+              && Stream.concat(prompt.run().plan().skipped().stream(), result.remaining().stream())
+                  .anyMatch(skip -> mayNeedRetry(skip) && !hasOwnCommand(skip, prompt.report()));
+      return review;
+    } finally {
+      if (needsAdvice) {
+        execution
+            .context()
+            .note(
+                "To retry with the snapshot that the search found, "
+                    + prompt.report().suggestions().again());
+      }
+    }
+  }
+
+  private static boolean mayNeedRetry(Skip skip) {
+    return switch (skip.category()) {
+      case BLOCKER, CONFLICT, FAILED -> true;
+      case NEEDS_REPAIR, ABSENT, KEPT, OMITTED, ADDED -> false;
+    };
+  }
+
+  private static boolean hasOwnCommand(Skip skip, PlanReport report) {
+    Suggestions suggest = report.suggestions();
+    return (skip.blocksMount() && suggest.command(SuggestedCommand::again).isPresent())
+        || skip.reasons().stream()
+            .map(note -> new NoteText(report, skip.path(), note).text())
+            .anyMatch(text -> text.contains(suggest.snapshotOption()));
+  }
+}
