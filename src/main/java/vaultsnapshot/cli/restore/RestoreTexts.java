@@ -90,6 +90,7 @@ final class RestoreTexts {
         .ifPresent(found -> lines.addAll(new ConsequenceTexts(found, false, Folding.NONE).recap()));
     String lost = lost(plan, LostItems::summary);
     lines.add(lost.isEmpty() ? "" : "Lost: " + lost);
+    lines.add(SettingsTexts.inPlan(plan));
     lines.removeIf(String::isEmpty);
     return String.join("\n", lines);
   }
@@ -143,6 +144,7 @@ final class RestoreTexts {
         otherServer(comparison, plan.replacement()),
         sealable(plan),
         DeclarationTexts.inPlan(plan.impact()),
+        SettingsTexts.inPlan(plan),
         sharedAddress(plan),
         silentNodes(plan),
         plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")));

@@ -7,9 +7,16 @@ import vaultsnapshot.recovery.restore.ClusterSettings;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 
-/** The next steps for the cluster's own encryption key and autopilot settings. */
+/** The warning and the next steps for the cluster's own encryption key and autopilot settings. */
 final class SettingsTexts {
   private SettingsTexts() {}
+
+  /** Returns the plan's warning. After the restore, a scheduled backup may start at any moment. */
+  static String inPlan(RestorePlan plan) {
+    return plan.impact().settings().revertsRotation()
+        ? "This restore reverts a key rotation. If the retired key was exposed, the next backup can reveal your current keys, so suspend backups before you restore: docs/outage/replace-keys.md#suspend-backups"
+        : "";
+  }
 
   static List<String> steps(RestorePlan plan, CommandRenderer commands) {
     ClusterSettings settings = plan.impact().settings();
@@ -17,7 +24,7 @@ final class SettingsTexts {
     List<String> steps = new ArrayList<>();
     if (settings.revertsRotation()) {
       steps.add(
-          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup. Otherwise, rotate it again:"
+          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Otherwise, rotate it again:"
               + commands.serverLine(program, List.of("operator", "rotate")));
     }
     if (!settings.autopilot().isEmpty()) {

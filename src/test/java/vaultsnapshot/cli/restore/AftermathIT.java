@@ -60,6 +60,7 @@ final class AftermathIT {
       assertThat(output)
           .containsSubsequence(
               "enable them again: sys/audit/late/", "Restoring.", "replace-keys.md")
+          .containsSubsequence("reverts a key rotation", "#suspend-backups", "Restoring.")
           .doesNotContain("retired ones valid again", "put-object-tagging", AUTOPILOT);
       assertThat(output.contains("The cluster keeps its current ones"))
           .isEqualTo(unseal == Unseal.AUTO);
@@ -111,7 +112,7 @@ final class AftermathIT {
 
       String output = rebuilt.restore(snapshot, lost.input(), "--move");
 
-      assertThat(output).doesNotContain("operator rotate");
+      assertThat(output).doesNotContain("operator rotate", "key rotation");
       rebuilt.variables().putAll(LocalAws.shared().environment());
       rebuilt.type(
           Shell.awsCli(LocalAws.shared())
@@ -136,7 +137,8 @@ final class AftermathIT {
 
       assertThat(cluster.restore(snapshot, List.of(), "--no-backup"))
           .containsSubsequence(
-              "makes the retired ones valid again", "Restoring.", "Restored.", "operator rotate");
+              "makes the retired ones valid again", "Restoring.", "Restored.", "operator rotate")
+          .containsSubsequence("reverts a key rotation", "Restoring.");
     }
   }
 
