@@ -7,11 +7,9 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +20,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.keys.KeyedCluster;
@@ -30,16 +27,13 @@ import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.support.servers.WorkFolder;
 
 /**
  * Damages a cluster of three nodes in every way that docs/recover/restore.md and docs/outage
@@ -68,14 +62,12 @@ public final class Drill implements AutoCloseable {
   /** The nodes get the key of their seal from this one, too. */
   private final LocalAws aws = LocalAws.shared();
 
-  private final WorkFolder home = WorkFolder.temporary("drill");
   private final Product product;
   private final LocalCluster cluster;
   private boolean autoUnseal;
   private boolean retryJoin;
   private final String bucket = "snapshots-" + UUID.randomUUID();
-  private final FakeSsh hosts;
-  private final Terminal terminal;
+  private final RecoveryHost host;
 
   private final Set<String> walked = new HashSet<>();
   private List<String> unsealKeys;
@@ -96,20 +88,9 @@ public final class Drill implements AutoCloseable {
     this.unsealKeys = cluster.keys().unsealKeys();
     this.recoveryKeys = cluster.keys().recoveryKeys();
     this.token = cluster.keys().rootToken();
-    this.hosts = new FakeSsh(cluster.nodes());
+    this.host = new RecoveryHost(product, cluster, aws);
     createBucket(bucket);
     createBucket(bucket + "-replica");
-    cluster.ca().writePem(home.resolve("vault-ca.pem"));
-    program("vault", "exec '%s' \"$@\"".formatted(product.program()));
-    program("aws", "exec '%s' -m awscli \"$@\"".formatted(InstalledTools.localstackPython()));
-    program("sleep", "exec /bin/sleep 1");
-    program("vault-snapshot", "exec %s \"$@\"".formatted(CommandLineProcess.inShell(aws)));
-    program("ssh", hosts.ssh());
-    program(
-        "address",
-        "addresses=(%s)\necho ${addresses[${1#vault-} - 1]}"
-            .formatted(cluster.vaultAddress().replace(',', ' ')));
-    this.terminal = new Terminal(home.path(), environment());
     new BaoSetup(cluster.admin()).kv("kv");
     writeAll(GOOD);
   }
@@ -221,7 +202,7 @@ public final class Drill implements AutoCloseable {
                     "VAULT_ADDR=$(address vault-1) vault-snapshot raft remove-peer typo || echo refused")))
         .contains("has no peer 'typo'", "refused");
     assertThat(
-            terminal.run(
+            host.run(
                 "VAULT_ADDR=$(address vault-2) vault-snapshot raft join $(address vault-1)",
                 _ -> ""))
         .contains("already belongs to a cluster");
@@ -274,7 +255,7 @@ public final class Drill implements AutoCloseable {
 
   private long appliedIndex(LocalNode node) throws IOException, InterruptedException {
     Waiting.until("an unsealed node", LIMIT, () -> !node.isSealed());
-    String status = terminal.run("vault status -address=" + node.address(), _ -> "");
+    String status = host.run("vault status -address=" + node.address(), _ -> "");
     return Long.parseLong(status.replaceFirst("(?s).*Raft Applied Index +(\\d+).*", "$1"));
   }
 
@@ -298,7 +279,7 @@ public final class Drill implements AutoCloseable {
 
   private void prepare() throws IOException, InterruptedException {
     writeSettings(preparation().getFirst());
-    terminal.run(
+    host.run(
         "export VAULT_ADDR="
             + cluster.leader().address()
             + " VAULT_TOKEN="
@@ -355,7 +336,7 @@ public final class Drill implements AutoCloseable {
             LIMIT,
             () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
       }
-      output = terminal.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
+      output = host.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
       if (block.contains("vault-snapshot restore")) {
         checkRestore(output);
         repair = output.lines().filter(Drill::isRepair).findFirst().orElse("");
@@ -443,19 +424,7 @@ public final class Drill implements AutoCloseable {
 
   /** Puts the local names in the place of the page's examples. */
   private String local(String block) {
-    String text =
-        block
-            .replace("my-snapshots", bucket)
-            .replace("https://$node.example.com:8200", "$(address $node)");
-    for (int i = 0; i < cluster.nodes().size(); i++) {
-      LocalNode node = cluster.nodes().get(i);
-      String name = "vault-" + (i + 1);
-      text =
-          text.replace("https://" + name + ".example.com:8200", node.address().toString())
-              .replace(name + ".example.com:8201", node.clusterAddress())
-              .replace("\"" + name + "\"", "\"" + node.id() + "\"")
-              .replace("remove-peer " + name, "remove-peer " + node.id());
-    }
+    String text = host.withLocalNodes(block).replace("my-snapshots", bucket);
     if (autoUnseal) {
       text = text.replace("vault operator unseal; ", "");
     }
@@ -475,7 +444,7 @@ public final class Drill implements AutoCloseable {
 
   private void writeSettings(String block) throws IOException {
     walked.add(block);
-    Files.writeString(home.resolve(".bashrc"), local(block));
+    Files.writeString(host.file(".bashrc"), local(block));
   }
 
   private void writeAll(Map<String, String> value) {
@@ -543,26 +512,9 @@ public final class Drill implements AutoCloseable {
                 .createBucketConfiguration(where -> where.locationConstraint(LocalAws.REGION)));
   }
 
-  private Map<String, String> environment() {
-    Map<String, String> variables = new HashMap<>(aws.environment());
-    variables.put("HOME", home.path().toString());
-    variables.put("BASH_ENV", home.resolve(".bashrc").toString());
-    variables.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
-    variables.put("AWS_CA_BUNDLE", aws.caFile().toString());
-    variables.put("TERM", "dumb");
-    return variables;
-  }
-
-  private void program(String name, String text) throws IOException {
-    String script = text.startsWith("#!") ? text : "#!/bin/bash\n" + text + "\n";
-    Path file = Files.writeString(home.folder("bin").resolve(name), script);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-  }
-
   @Override
   public void close() {
-    hosts.close();
+    host.close();
     cluster.close();
-    home.close();
   }
 }

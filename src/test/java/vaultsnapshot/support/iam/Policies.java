@@ -56,6 +56,14 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
         List.of());
   }
 
+  /** Adds what the policy of the key {@code aws/secretsmanager} grants to the whole account. */
+  public Policies withManagedSecretsKey() {
+    JsonObject condition = Json.of("StringLike", Json.of("kms:ViaService", "secretsmanager.*"));
+    JsonObject grant =
+        Json.of("Effect", "Allow", "Action", "kms:*", "Resource", "*", "Condition", condition);
+    return new Policies(Stream.concat(identity.stream(), Stream.of(grant)).toList(), resource);
+  }
+
   /** Returns whether a statement allows the request and none denies it. */
   boolean allow(AccessRequest request) {
     return Stream.of(identity, resource)
@@ -133,7 +141,7 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
   }
 
   private static boolean like(String pattern, String value) {
-    return value.matches(Pattern.quote(pattern).replace("*", "\\E.*\\Q"));
+    return value.matches(Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q"));
   }
 
   private static List<String> strings(JsonElement object, String name) {

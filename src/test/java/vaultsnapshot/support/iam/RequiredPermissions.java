@@ -38,7 +38,7 @@ record RequiredPermissions(String region, String key) {
     String service = signature.replaceFirst(".*/([^/]+)/aws4_request.*", "$1");
     return switch (service) {
       case "s3" -> ofS3(request, body);
-      case "secretsmanager" -> ofSecretsManager(body);
+      case "secretsmanager" -> ofSecretsManager(request, body);
       case "cloudformation" -> ofCloudFormation(body);
       case "monitoring" -> List.of(ofCloudWatch(request, body));
       case "events" -> {
@@ -56,7 +56,7 @@ record RequiredPermissions(String region, String key) {
       case "lambda" -> {
         String function = request.getUrl().pathSegments().get(2);
         String arn = "arn:aws:lambda:%s:123456789012:function:%s".formatted(region, function);
-        yield List.of(AccessRequest.of("lambda:InvokeFunction", arn));
+        yield List.of(AccessRequest.of(lambdaAction(request), arn));
       }
       default -> throw new AssertionError("Unknown service " + service);
     };
@@ -83,10 +83,25 @@ record RequiredPermissions(String region, String key) {
         : call;
   }
 
-  private List<AccessRequest> ofSecretsManager(String body) {
-    String secret = Json.object(body).orElseThrow().get("SecretId").getAsString();
+  private static String lambdaAction(RecordedRequest request) {
+    String call = request.getMethod() + " " + request.getUrl().pathSegments().getLast();
+    return switch (call) {
+      case "POST invocations" -> "lambda:InvokeFunction";
+      case "PUT concurrency" -> "lambda:PutFunctionConcurrency";
+      case "DELETE concurrency" -> "lambda:DeleteFunctionConcurrency";
+      default -> throw new AssertionError("Unknown Lambda request: " + call);
+    };
+  }
+
+  private List<AccessRequest> ofSecretsManager(RecordedRequest request, String body) {
+    String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
+    String id = Json.object(body).orElseThrow().get("SecretId").getAsString();
+    String secret =
+        id.startsWith("arn:")
+            ? id
+            : "arn:aws:secretsmanager:%s:123456789012:secret:%s-AbCdEf".formatted(region, id);
     return List.of(
-        AccessRequest.of("secretsmanager:GetSecretValue", secret),
+        AccessRequest.of(target.replace('.', ':'), secret),
         kms("kms:Decrypt", "secretsmanager", "kms:EncryptionContext:SecretARN", secret));
   }
 

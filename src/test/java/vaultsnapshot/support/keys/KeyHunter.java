@@ -170,7 +170,7 @@ public final class KeyHunter {
    * Combines Shamir shares by Lagrange interpolation in AES's field. The last byte of a share is
    * its x.
    */
-  static byte[] combine(List<String> encoded) {
+  public static byte[] combine(List<String> encoded) {
     List<byte[]> shares = encoded.stream().map(Base64.getDecoder()::decode).toList();
     byte[] key = new byte[32];
     for (byte[] share : shares) {

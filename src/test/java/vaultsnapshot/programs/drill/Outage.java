@@ -1,0 +1,146 @@
+package vaultsnapshot.programs.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+
+/** A cluster of three nodes with one snapshot, and an operator who adapts the pages' examples. */
+final class Outage implements AutoCloseable {
+  static final String OLD_SECRET = "written-before-the-snapshot";
+
+  final DrillAccount account = new DrillAccount();
+  final LocalCluster cluster;
+  final RecoveryHost host;
+  final Operator operator;
+
+  private final Instant afterSnapshot;
+  private String function = "";
+  private String lastScreen = "";
+  private String restoreScreen = "";
+
+  Outage(Product product, String... sealKeys) throws IOException, InterruptedException {
+    cluster = LocalCluster.startWithAutopilot(product, 3, sealKeys);
+    host = new RecoveryHost(product, cluster, account.aws());
+    host.install("bao", "exec vault \"$@\"");
+    DrillAccount.installSam(host);
+    operator = new Operator(host, cluster);
+    new BaoSetup(cluster.admin()).kv("kv").write("old", Map.of("password", OLD_SECRET));
+    operator.type(account.asAdministrator());
+    operator.type(
+        Page.read("docs/setup/install.md").section("6. Prepare").commandBlocks().getFirst());
+    operator.type(
+        """
+        export VAULT_ADDR=https://vault-1.example.com:8200
+        (cd project; vault-snapshot setup --cluster-name production --email you@example.com)
+        vault write auth/approle/role/web secret_id_num_uses=1
+        vault secrets enable transit
+        vault-snapshot snapshot
+        """);
+    afterSnapshot = Instant.now();
+  }
+
+  /** Deploys the stack without a schedule, because the tests choose when that runs. */
+  void deploy() throws IOException, InterruptedException {
+    samConfig()
+        .withParameter("ExistingBucketName", DrillAccount.BUCKET)
+        .withParameter("EncryptionKey", "sse-s3")
+        .withParameter("Schedule", "none")
+        .write();
+    operator.type("(cd project; sam deploy)");
+    connectFunctions(LocalAws.REGION);
+  }
+
+  SamConfig samConfig() throws IOException {
+    return SamConfig.read(host.file("project/samconfig.toml"));
+  }
+
+  void connectFunctions(String region) throws IOException, InterruptedException {
+    String names =
+        operator.type(
+            "aws lambda list-functions --output text --query 'Functions[].FunctionName' --region "
+                + region);
+    for (String name : names.strip().split("\\s+", -1)) {
+      account.connect(name, region);
+      function = name.contains("SnapshotFunction") ? name : function;
+    }
+  }
+
+  boolean runSchedule() {
+    return account.runSchedule(function);
+  }
+
+  /** Lets the operator reach the KMS of the nodes' seal, which is in the shared LocalStack. */
+  void useSealsKms() throws IOException, InterruptedException {
+    LocalAws kms = LocalAws.shared();
+    Files.writeString(host.file("aws-ca.pem"), account.aws().ca().pem() + kms.ca().pem());
+    operator.type("export AWS_CA_BUNDLE=~/aws-ca.pem AWS_ENDPOINT_URL_KMS=" + kms.endpoint());
+  }
+
+  void follow(List<String> blocks) throws IOException, InterruptedException {
+    for (String block : blocks) {
+      follow(block);
+    }
+  }
+
+  void follow(String block) throws IOException, InterruptedException {
+    lastScreen = operator.type(adapt(block));
+    if (block.contains("vault-snapshot restore")) {
+      restoreScreen = lastScreen;
+      operator.openSnapshotsWithCurrentKeys();
+    }
+  }
+
+  private String adapt(String block) throws IOException {
+    if (block.contains("--old-credentials")) {
+      return printedByRestore("vault-snapshot recover");
+    }
+    if (block.contains("database/")) {
+      // This cluster has no database. Drill runs these commands.
+      return "";
+    }
+    if (block.contains("ACCESSOR")) {
+      String own =
+          operator.api().get("auth/token/lookup-self").data().get("accessor").getAsString();
+      return lastScreen
+          .lines()
+          .filter(accessor -> !accessor.equals(own))
+          .map(accessor -> block.replace("ACCESSOR", accessor))
+          .collect(Collectors.joining());
+    }
+    return block.replace("2026-12-17T06:00:00Z", afterSnapshot.toString());
+  }
+
+  String printedByRestore(String command) {
+    assertThat(restoreScreen).contains(command);
+    return restoreScreen
+        .lines()
+        .filter(line -> line.contains(command))
+        .collect(Collectors.joining("\n"));
+  }
+
+  void assertRestored() throws IOException {
+    assertThat(cluster.nodes()).allMatch(LocalNode::isUnsealed);
+    assertThat(new KvStore(operator.api(), "kv").read("old"))
+        .contains(Map.of("password", OLD_SECRET));
+  }
+
+  @Override
+  public void close() {
+    host.close();
+    cluster.close();
+    account.close();
+  }
+}

@@ -1,0 +1,223 @@
+package vaultsnapshot.programs.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Follows the links from one runbook to the next, with a deployed stack and the manual's IAM
+ * policies. Only {@code tools/long-tests} runs it, because replacing keys takes minutes.
+ */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class RunbookChainsIT {
+  private static final String ATTACK = "outage/attack.md#steps";
+  private static final String AFTER_RESTORE = "recover/restore.md#after-the-restore";
+  private static final String AFTER_REBUILD = "outage/cluster-lost.md#after-the-restore";
+  private static final String SPARE_KEY = "setup/spare-key.md#create-and-test-the-key";
+  private static final String SUSPEND = "outage/replace-keys.md#suspend-backups";
+  private static final String ROTATE = "setup/login.md#rotate-the-credentials";
+
+  /**
+   * Is empty without {@code -Dchains=all}, because {@code ./test} counts a disabled test as failed.
+   */
+  static Stream<Product> product() {
+    return Stream.of(Product.chosen()).filter(_ -> "all".equals(System.getProperty("chains")));
+  }
+
+  /** OpenBao needs a plugin for AWS KMS. */
+  static Stream<Product> productWithKms() {
+    return product().filter(Product.VAULT::equals);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("product")
+  void restoreFromBeforeExposedKeysWereReplaced(Product product) throws Exception {
+    Runbooks pages =
+        new Runbooks(
+            Set.of(
+                SUSPEND,
+                ATTACK,
+                ROTATE,
+                Runbooks.REPLACE_KEYS,
+                Runbooks.SEAL_COMMANDS,
+                Runbooks.DESTROY_SECRET_IDS,
+                Runbooks.BACKUP));
+    try (Outage outage = new Outage(product)) {
+      RetiredKeys retired = new RetiredKeys(outage);
+      Instant replaced = replaceKeys(outage.operator);
+      outage.deploy();
+      Thread.sleep(Duration.between(Instant.now(), replaced.plus(Duration.ofMinutes(3))));
+      outage.follow(outage.account.withPolicy("Outage procedures"));
+      writeNewSecret(outage);
+      JsonObject encrypted =
+          outage
+              .operator
+              .api()
+              .post(
+                  "transit/encrypt/" + RetiredKeys.NEW_TRANSIT_KEY,
+                  Json.of("plaintext", "b3JkZXI="))
+              .data();
+      follow(outage, retired, pages.steps(ROTATE, 1, 3));
+
+      follow(outage, retired, pages.section("recover/restore.md#steps"));
+      follow(outage, retired, pages.section(AFTER_RESTORE));
+
+      outage.assertRestored();
+      assertThat(
+              outage
+                  .operator
+                  .api()
+                  .post("transit/decrypt/" + RetiredKeys.NEW_TRANSIT_KEY, encrypted)
+                  .data()
+                  .toString())
+          .contains("b3JkZXI=");
+      assertSafeBackupsResume(outage, retired);
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("product")
+  void attackThenClusterLost(Product product) throws Exception {
+    Runbooks pages =
+        new Runbooks(
+            Set.of(
+                SUSPEND,
+                "outage/cluster-lost.md#steps",
+                AFTER_RESTORE,
+                AFTER_REBUILD,
+                ROTATE,
+                Runbooks.REPLACE_KEYS,
+                Runbooks.SEAL_COMMANDS,
+                Runbooks.DESTROY_SECRET_IDS,
+                Runbooks.BACKUP));
+    String[] introduction =
+        Runbooks.text("outage/attack.md#after-an-attack")
+            .split("If the attacker reached the hosts", 2);
+    try (Outage outage = new Outage(product)) {
+      RetiredKeys retired = new RetiredKeys(outage);
+      String stolenToken = outage.operator.token();
+      outage.deploy();
+      outage.follow(outage.account.withPolicy("Outage procedures"));
+
+      outage.follow(pages.commandsIn(ATTACK, introduction[0]));
+      outage.follow(pages.steps(ATTACK, 1, 2));
+      follow(outage, retired, pages.commandsIn(ATTACK, introduction[1]));
+      follow(outage, retired, pages.steps(ATTACK, 4, 7));
+      outage.follow(outage.printedByRestore("put-object-tagging"));
+
+      outage.assertRestored();
+      assertThat(outage.operator.api().withToken(stolenToken).statusOf("auth/token/lookup-self"))
+          .contains(403);
+      assertSafeBackupsResume(outage, retired);
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("productWithKms")
+  void regionLostThenKmsKeyLost(Product product) throws Exception {
+    String resume = "outage/region-lost.md#resume-backups";
+    Runbooks pages =
+        new Runbooks(
+            Set.of(
+                "outage/kms-key-lost.md#steps",
+                AFTER_REBUILD,
+                AFTER_RESTORE,
+                SPARE_KEY,
+                Runbooks.DESTROY_SECRET_IDS));
+    try (Outage outage = new Outage(product, "lost-region")) {
+      outage.useSealsKms();
+      outage.follow(pages.section(SPARE_KEY));
+      outage.account.loseRegion();
+      LocalAws.shared().setKmsKeyEnabled("lost-region", false);
+      for (LocalNode node : outage.cluster.nodes()) {
+        node.kill();
+        node.configure(List.of(), "new-region");
+      }
+
+      outage.follow(outage.account.withPolicy("`list` on a replica"));
+      outage.follow(pages.section("outage/region-lost.md#steps"));
+      outage.assertRestored();
+
+      outage.follow(outage.account.asAdministrator() + "\ncd project");
+      for (String line : String.join("\n", pages.section(resume)).lines().toList()) {
+        if (line.startsWith("sam deploy")) {
+          removeOldEnvironment(outage);
+          outage.follow(line);
+          outage.connectFunctions("eu-west-1");
+        } else {
+          outage.follow(line);
+        }
+      }
+
+      LocalAws.shared().setKmsKeyEnabled("new-region", false);
+      assertThat(outage.operator.type("vault-snapshot verify --decrypt --without-kms"))
+          .contains("s3://vault-snapshot-recovery-", "Passed");
+    }
+  }
+
+  /** Runs the schedule at its worst moments, and judges all backups after every command. */
+  private static void follow(Outage outage, RetiredKeys retired, List<String> blocks)
+      throws Exception {
+    for (String block : blocks) {
+      outage.follow(block);
+      if (block.matches(
+          "(?s).*(vault secrets list|operator (rekey|rotate-keys)$|put-secret-value).*")) {
+        outage.runSchedule();
+      }
+      retired.assertRevealNothingNew(block);
+    }
+  }
+
+  /** Replaces the keys and the root token through the API, and returns the time of the rotation. */
+  private static Instant replaceKeys(Operator operator) throws Exception {
+    BaoApi exposed = operator.api();
+    exposed.post("sys/rotate");
+    Instant rotated = Instant.now();
+    operator.useKeys(
+        KeyedCluster.rekey(
+            Product.chosen(), Unseal.SHAMIR, exposed, operator.keys().subList(0, 2)));
+    operator.useToken(
+        exposed.post("auth/token/create-orphan").auth().get("client_token").getAsString());
+    exposed.post("auth/token/revoke-self");
+    return rotated;
+  }
+
+  private static void assertSafeBackupsResume(Outage outage, RetiredKeys retired) throws Exception {
+    writeNewSecret(outage);
+    assertThat(outage.runSchedule()).as("the next scheduled backup").isTrue();
+    retired.assertRevealNothingNew("the last step");
+    outage.operator.openSnapshotsWithCurrentKeys();
+    assertThat(outage.operator.type("vault-snapshot kv get kv/new"))
+        .contains(RetiredKeys.NEW_SECRET);
+  }
+
+  private static void writeNewSecret(Outage outage) throws Exception {
+    new KvStore(outage.operator.api(), "kv")
+        .write("new", Map.of("password", RetiredKeys.NEW_SECRET));
+  }
+
+  private static void removeOldEnvironment(Outage outage) throws Exception {
+    Files.writeString(
+        outage.samConfig().file(),
+        outage.samConfig().text().replaceAll("(?ms)^\\[default\\..*?(?=^\\[)", ""));
+  }
+}

@@ -1,0 +1,129 @@
+package vaultsnapshot.programs.drill;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Collects the commands that a reader meets who follows the runbooks' links. The order comes from
+ * the pages, and a test only says which links apply to its incident.
+ *
+ * <p>A link whose text has "step 4" or "steps 1 to 8" leads only to those steps. Paths are relative
+ * to {@code docs}.
+ */
+final class Runbooks {
+  static final String REPLACE_KEYS = "outage/replace-keys.md#steps";
+  static final String SEAL_COMMANDS = "outage/replace-keys.md#commands-for-each-seal";
+  static final String DESTROY_SECRET_IDS = "setup/login.md#destroy-all-secret-ids";
+  static final String BACKUP = "operate/backup.md#steps";
+
+  private static final Pattern INSTRUCTION =
+      Pattern.compile(
+          "(?ms)(?<block>^ *```sh\\n.*?```$)"
+              + "|`(?<inline>(\\./)?vault-snapshot backup[^`]*)`"
+              + "|\\[(?<label>[^\\[\\]]+)]\\((?<file>[^)#]*)#?(?<anchor>[^)]*)\\)"
+              + "|Wait three minutes");
+  private static final Pattern RANGE = Pattern.compile("steps? (\\d)(?: (?:to|and) (\\d))?");
+
+  private final Set<String> applicable;
+
+  /** The sections that the reader has begun and not finished, to which a link only refers back. */
+  private final List<String> open = new ArrayList<>();
+
+  Runbooks(Set<String> applicable) {
+    this.applicable = applicable;
+  }
+
+  List<String> section(String target) throws IOException {
+    return commandsIn(target, text(target));
+  }
+
+  List<String> steps(String target, int first, int last) throws IOException {
+    List<String> steps = List.of(text(target).split("(?m)^(?=\\d\\. )", -1));
+    return commandsIn(target, String.join("", steps.subList(first, last + 1)));
+  }
+
+  /** Returns the commands of a part of the section at {@code target}. */
+  List<String> commandsIn(String target, String text) throws IOException {
+    open.add(target);
+    List<String> commands = new ArrayList<>();
+    for (MatchResult found : INSTRUCTION.matcher(text).results().toList()) {
+      if (found.group("block") != null) {
+        commands.add(new Page(found.group()).commands());
+      } else if (found.group("inline") != null) {
+        commands.add(found.group("inline"));
+      } else if (found.group("label") != null) {
+        commands.addAll(follow(resolve(target, found), found.group("label")));
+      } else {
+        // The recovery host's own sleep is shortened.
+        commands.add("/bin/sleep 180");
+      }
+    }
+    open.removeLast();
+    return commands;
+  }
+
+  private List<String> follow(String target, String label) throws IOException {
+    if (!applicable.contains(target) || open.contains(target)) {
+      return List.of();
+    }
+    Matcher range = RANGE.matcher(label);
+    if (range.find()) {
+      int first = Integer.parseInt(range.group(1));
+      return steps(
+          target, first, range.group(2) == null ? first : Integer.parseInt(range.group(2)));
+    }
+    return switch (target) {
+      case BACKUP -> List.of(page(target).commandBlocks().getFirst());
+      case DESTROY_SECRET_IDS -> List.of(destroySecretIds());
+      case SEAL_COMMANDS -> {
+        String product = Product.chosen() == Product.VAULT ? "Vault" : "OpenBao";
+        yield page(target).section(product + " with Shamir keys").commands().lines().toList();
+      }
+      default -> section(target);
+    };
+  }
+
+  private static String destroySecretIds() throws IOException {
+    Page section = new Page(text(DESTROY_SECRET_IDS));
+    return "for accessor in $(%s | tail -n +3); do %s; done"
+        .formatted(
+            section.inlineCode("vault list"),
+            section.inlineCode("vault write").replace("ACCESSOR", "$accessor"));
+  }
+
+  /** Returns a link's target. A link to a whole page leads to its steps. */
+  private static String resolve(String source, MatchResult link) {
+    Path page = Path.of(source.replaceFirst("#.*", ""));
+    String file = link.group("file");
+    String anchor = link.group("anchor");
+    return (file.isEmpty() ? page : page.resolveSibling(file).normalize())
+        + "#"
+        + (anchor.isEmpty() ? "steps" : anchor);
+  }
+
+  static String text(String target) throws IOException {
+    return Stream.of(page(target).text().split("(?m)^#+ ", -1))
+        .filter(section -> target.endsWith("#" + anchor(section)))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("No section " + target));
+  }
+
+  private static String anchor(String section) {
+    String heading = section.lines().findFirst().orElse("");
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+  }
+
+  private static Page page(String target) throws IOException {
+    return Page.read("docs/" + target.replaceFirst("#.*", ""));
+  }
+}
