@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -114,7 +115,8 @@ public final class PlanReader {
    */
   private static List<Note> notices(List<Noted> entries) {
     List<Note> notes = notes(entries);
-    if (!notes.stream().allMatch(note -> note.code() instanceof Notice)) {
+    if (!notes.stream()
+        .allMatch(note -> note.code() instanceof Notice || SnapshotWarning.includes(note))) {
       throw new JsonParseException("a notice has the code of another kind of note");
     }
     return notes;
