@@ -37,14 +37,14 @@ final class RetryAfterSearchIT {
     cluster.backUpUntil(1);
   }
 
-  private static void pasteRetry(String screen) {
+  private static void pasteRetry(String screen, String... answers) {
     List<PrintedCommand> retries =
         PrintedCommand.allIn(screen).stream()
             .filter(command -> !command.arguments().contains("--exact"))
             .distinct()
             .toList();
     assertThat(retries).as(screen).hasSize(1);
-    output(cluster.atPrompt(String.join(" ", retries.getFirst().arguments()), "y"), 0);
+    output(cluster.atPrompt(String.join(" ", retries.getFirst().arguments()), answers), 0);
   }
 
   @Test
@@ -52,7 +52,7 @@ final class RetryAfterSearchIT {
     String screen = output(cluster.atPrompt("recover " + GROUP, "y"), 3);
     vault.write("identity/group/id/" + vault.id("group", "dev"), "{'name':'dev-new'}");
 
-    pasteRetry(screen);
+    pasteRetry(screen, "n", "y");
 
     assertThat(vault.read(GROUP, "policies")).isEqualTo("original");
     assertThat(vault.read(GROUP + "-new", "policies")).isEqualTo("recreated");
@@ -63,7 +63,7 @@ final class RetryAfterSearchIT {
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.failOnce("secret/data/denied"::equals, FaultyConnection.Fault.DENIED);
 
-      pasteRetry(searchThrough(connection, "secret/denied"));
+      pasteRetry(searchThrough(connection, "secret/denied"), "y");
     }
 
     assertThat(cluster.get("denied")).isEqualTo("right");
