@@ -67,8 +67,10 @@ public enum Reaction {
           LIKE_FIRST ->
           new Row(ACCEPT, ACCEPT, ACCEPT, ACCEPT, ACCEPT, ACCEPT);
 
+      // With the cluster's keyring, as in undo, SnapshotUnsealer refuses such a snapshot first.
       case TWO_SEAL_KEYS -> new Row(WARN, WARN, WARN, REFUSE, REFUSE, WARN);
       case SEAL_KEY_UNAVAILABLE -> new Row(WARN, CANNOT_OPEN, CANNOT_OPEN, WARN, WARN, CANNOT_OPEN);
+      // KeyDialog warns when it asks for the recovery keys. The gate only adds that to a plan.
       case SPARE_KEY_USED -> new Row(WARN, WARN, WARN, WARN, WARN, WARN);
 
       case OTHER_KMS_KEY -> new Row(WARN, WARN, ASK, ASK, NOT_CHECKED, ASK);
