@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover;
 
+import java.util.Comparator;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -146,21 +147,17 @@ final class VersionPicker {
   }
 
   private static String describe(JsonObject before, JsonObject after) {
-    return list(
-        FieldDiffs.ofSecret(before.asMap(), after.asMap(), JsonElement::equals).stream()
-            .map(FieldDiff::name)
-            .map(name -> signOf(before.has(name), after.has(name)) + SafeText.word(name))
-            .sorted());
-  }
+    List<FieldDiff> edits = FieldDiffs.ofSecret(before.asMap(), after.asMap(), JsonElement::equals);
+// The rarest edit comes first, so that many dropped fields don't hide a changed password.
+return list(Stream.of(FieldDiff.Edit.values()).sorted(Comparator.comparingInt(edit -> edit.namesIn(edits).size()))
+  .flatMap(edit -> edit.namesIn(edits).stream().map(name -> signOf(edit) + SafeText.word(name))));
+}
 
-  private static String signOf(boolean existed, boolean exists) {
-    if (!existed) {
-      return "+ ";
-    }
-    return exists ? "~ " : "- ";
-  }
+private static String signOf(FieldDiff.Edit edit) {
+ return switch (edit) { case ADD -> "+ "; case CHANGE -> "~ "; case REMOVE -> "- "; };
+}
 
-  private static String list(Stream<String> fields) {
+private static String list(Stream<String> fields) {
     String text = fields.collect(Collectors.joining(", "));
     return text.isEmpty() ? "none" : text;
   }

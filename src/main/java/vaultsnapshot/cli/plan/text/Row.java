@@ -77,7 +77,9 @@ record Row(
 
   /** Returns the path with all details, on one line if they fit there and the row has no source. */
   List<Line> lines(Layout layout) {
-    List<String> details = details(List.of(FieldDiff.Edit.values()));
+    // A replaced password is easy to miss after several lines of added fields.
+boolean addsMany = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
+List<String> details = details(addsMany ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
     String start = marker.before(SafeText.word(path), pause);
     String joined = (start + "  " + String.join("; ", details)).stripTrailing();
     List<Line> lines = new ArrayList<>();

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 
 final class RowTest {
   @Test
-  void shortenedRowStillNamesWhatItReplaces() {
+  void manyAddedFieldsDoNotHideAReplacedOne() {
     List<FieldDiff> fields = new ArrayList<>();
     for (int i = 0; i < 29; i++) {
       fields.add(new FieldDiff.Sensitive("setting_" + i, FieldDiff.Edit.ADD));
@@ -19,5 +19,6 @@ final class RowTest {
     Row row = new Row(Row.Marker.UPDATE, "secret/db", false, fields, List.of(), List::of);
 
     assertThat(row.summary(new Layout(80)).text()).contains("replace token").endsWith("...");
+assertThat(row.lines(new Layout(80)).get(1).text()).endsWith("replace token");
   }
 }

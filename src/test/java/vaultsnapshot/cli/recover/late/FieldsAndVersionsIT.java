@@ -271,7 +271,7 @@ final class FieldsAndVersionsIT {
   void rotationBetweenTwoBackupsIsRecovered() {
     assertThat(recover(0, "rotated0" + BEFORE, "v", "3", "9", "2", "y"))
         .containsSubsequence("was written 2 times", "Type v")
-        .containsPattern("3  .*  - host, - username, ~ password +current\n +2  .*  ~ password\n");
+        .containsPattern("3  .*  ~ password, - host, - username +current\n +2  .*  ~ password\n");
     vault.write("secret/metadata/rotated1", "{'custom_metadata':{'owner':'later'}}");
     recover(0, "rotated1", KEYS, "v", "2", "y");
     assertThat(recover(0, "rotated2", KEYS, "v", "", "y", "v", "2", "y"))
