@@ -46,8 +46,6 @@ public record TimeMatch(
             other.state() != HistoryFile.State.EMPTY
                 && other.state() != HistoryFile.State.MISDATED
                 && !other.onlyWarns())
-        // After a bulk copy, an old failure can have been stored last.
-        .filter(other -> !Subfolders.hasEarlierTimestamp(other.name(), file.name()))
         .toList();
   }
 }

@@ -165,17 +165,20 @@ final class TierLayoutsIT extends HistoryFixture {
     assertThat(bucket.requests("GET .*logs/.*")).isEmpty();
   }
 
-  @Test
-  void oldErrorInABulkCopyStopsNoRestore() throws IOException {
-    store("20270102T010000Z/vault.snap", CURL_ERROR, ago(1));
-    store("20270102T020000Z/vault.snap", snapshot(9, 10), ago(1));
-    store("20270102T030000Z/vault.snap", snapshot(8, 20), ago(1));
+  @ParameterizedTest
+  @CsvSource({
+    "daily/12312026_0200, daily/01012027_0200",
+    "2026-10-25T02:30+02:00, 2026-10-25T02:00+01:00"
+  })
+  void folderThatSortsEarlierHidesNoFailedBackup(String good, String failed) throws IOException {
+    store(good + "/vault.snap", 3, 10);
+    store(failed + "/vault.snap", CURL_ERROR, ago(2));
 
-    selectStrictly("20270102T030000Z/vault.snap");
+    assertThat(restoreTest(3)).contains("may be a better match: " + failed);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "daily/"})
+  @ValueSource(strings = {"", "daily/", "20270102T010000Z/"})
   void errorThatABulkCopyStoredFirstStopsNoRestore(String tier) throws IOException {
     store(tier + "1.snap", CURL_ERROR, ago(1));
     store(tier + "2.snap", snapshot(8, 20), ago(1).plusSeconds(1));
@@ -185,7 +188,8 @@ final class TierLayoutsIT extends HistoryFixture {
 
   @ParameterizedTest
   @CsvSource({"20270102T010000Z, 2027-01-02T02:00Z", "weekly, hourly"})
-  void bulkCopyHidesNoErrorThatMayBeNewer(String good, String failed) throws IOException {
+  void errorThatABulkCopyStoredInTheSameSecondMayBeNewer(String good, String failed)
+      throws IOException {
     store(good + "/vault.snap", snapshot(8, 20), ago(1));
     store(failed + "/vault.snap", CURL_ERROR, ago(1));
 
