@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The snapshot that a time selects, with the reasons to doubt that it is the wanted one.
@@ -18,8 +19,12 @@ public record TimeMatch(
 
   /** Collects the doubts about the newest snapshot up to a time. Sends no request. */
   public static TimeMatch of(Timeline timeline, HistoryFile chosen, Instant until) {
-    // A tier's copy can be stored long after a later backup has failed.
-    Optional<HistoryFile> outside = timeline.alternativeOutsideTiers(chosen);
+    // A tier's copy, or a larger one, can be stored long after a later backup has failed.
+    List<HistoryFile> outranked =
+        Stream.concat(
+                timeline.alternativeOutsideTiers(chosen).stream(),
+                timeline.known().stream().filter(file -> isSmallerCopy(file, chosen)))
+            .toList();
     List<HistoryFile> skipped =
         timeline.known().stream()
             .filter(file -> file.problem().isPresent() && !file.beforeRestore())
@@ -27,10 +32,17 @@ public record TimeMatch(
                 file.state() == HistoryFile.State.MISDATED
                     || mayMatchBetter(file, chosen, until)
                     || (file.storedAt().isAfter(chosen.time())
-                        && outside.filter(older -> mayMatchBetter(file, older, until)).isPresent()))
+                        && outranked.stream()
+                            .anyMatch(other -> mayMatchBetter(file, other, until))))
             .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
             .toList();
     return new TimeMatch(chosen, skipped, OtherNodes.find(timeline, chosen));
+  }
+
+  private static boolean isSmallerCopy(HistoryFile file, HistoryFile chosen) {
+    return file.time().equals(chosen.time())
+        && file.raftIndex() == chosen.raftIndex()
+        && file.sizeBytes() < chosen.sizeBytes();
   }
 
   private static boolean mayMatchBetter(HistoryFile file, HistoryFile chosen, Instant until) {

@@ -130,6 +130,19 @@ final class TierLayoutsIT extends HistoryFixture {
     run(1, "verify", "latest.snap");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void largerCopyThatWasStoredLaterHidesNoFailedBackup(Storage chosen) throws IOException {
+    storage = chosen;
+    byte[] plain = snapshot(9, 10);
+    assertThat(gzip(plain)).hasSizeGreaterThan(plain.length);
+    store("vault-1.snap", plain, ago(9));
+    store("vault-2.snap", CURL_ERROR, ago(3));
+    store("2027/vault-1.snap.gz", gzip(plain), ago(1));
+
+    assertThat(restoreTest(3)).contains("may be a better match: vault-2.snap");
+  }
+
   @Test
   void archivedTierOnlyWarns() throws IOException {
     store("hourly/vault.snap", 2, 20);
