@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
 
-/** Recognizes what a job stores beside a usable snapshot, such as {@code NAME.snap.age}. */
+/** Recognizes what a job stores beside a snapshot, such as {@code NAME.snap.age}. */
 final class Companions {
   /** A file that was stored further apart may be a newer backup under a reused name. */
   private static final Duration MAX_DISTANCE = Duration.ofHours(1);
@@ -27,10 +27,14 @@ final class Companions {
   }
 
   boolean includes(HistoryFile file) throws IOException, InterruptedException {
+    // A signature such as NAME.snap.asc would otherwise count as a failed backup in a tier whose
+    // snapshots are archived or encrypted.
+    boolean isSmall = file.sizeBytes() < HistoryFile.MIN_SNAPSHOT_BYTES;
     return file.problem().isPresent()
         && file.state() != HistoryFile.State.MISDATED
         && probes.read(originalsOf(file)).stream()
-            .anyMatch(original -> original.problem().isEmpty());
+            .anyMatch(
+                original -> original.problem().isEmpty() || (isSmall && original.onlyWarns()));
   }
 
   private List<Listed> originalsOf(HistoryFile file) {

@@ -165,6 +165,17 @@ final class TierLayoutsIT extends HistoryFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"monthly/vault.snap", "daily/vault.snap.age"})
+  void signatureOfAnArchivedOrEncryptedFileIsNoFailedBackup(String name) throws IOException {
+    store("hourly/vault.snap", 2, 20);
+    store(name, ENCRYPTED, ago(1));
+    store(name + ".asc", "-----BEGIN PGP SIGNATURE-----\n".getBytes(UTF_8), ago(1));
+    bucket.refusing(99, "GET .*monthly/vault.snap .*", 403, "InvalidObjectState");
+
+    assertOnlyWarns("hourly/vault.snap", name);
+  }
+
+  @ParameterizedTest
   @EnumSource
   void configurationAndLogsStopNothing(Storage chosen) throws IOException {
     storage = chosen;
