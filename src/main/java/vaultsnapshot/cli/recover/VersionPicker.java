@@ -1,10 +1,10 @@
 package vaultsnapshot.cli.recover;
 
-import java.util.Comparator;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -148,16 +148,23 @@ final class VersionPicker {
 
   private static String describe(JsonObject before, JsonObject after) {
     List<FieldDiff> edits = FieldDiffs.ofSecret(before.asMap(), after.asMap(), JsonElement::equals);
-// The rarest edit comes first, so that many dropped fields don't hide a changed password.
-return list(Stream.of(FieldDiff.Edit.values()).sorted(Comparator.comparingInt(edit -> edit.namesIn(edits).size()))
-  .flatMap(edit -> edit.namesIn(edits).stream().map(name -> signOf(edit) + SafeText.word(name))));
-}
+    // The rarest edit comes first, so that many dropped fields don't hide a changed password.
+    return list(
+        Stream.of(FieldDiff.Edit.values())
+            .sorted(Comparator.comparingInt(edit -> edit.namesIn(edits).size()))
+            .flatMap(edit ->
+                edit.namesIn(edits).stream().map(name -> signOf(edit) + SafeText.word(name))));
+  }
 
-private static String signOf(FieldDiff.Edit edit) {
- return switch (edit) { case ADD -> "+ "; case CHANGE -> "~ "; case REMOVE -> "- "; };
-}
+  private static String signOf(FieldDiff.Edit edit) {
+    return switch (edit) {
+      case ADD -> "+ ";
+      case CHANGE -> "~ ";
+      case REMOVE -> "- ";
+    };
+  }
 
-private static String list(Stream<String> fields) {
+  private static String list(Stream<String> fields) {
     String text = fields.collect(Collectors.joining(", "));
     return text.isEmpty() ? "none" : text;
   }

@@ -26,15 +26,17 @@ final class TierCheck {
 
   private TierCheck() {}
 
-  /** Returns whether the tiers add drops to the Raft index of a current series outside them. */
-  static boolean mayBeOtherCluster(FolderContents contents, FileProbes probes)
+  /**
+   * Returns the sample, newest first, if the tiers add drops to its Raft index, or else no file.
+   */
+  static List<HistoryFile> findConflict(FolderContents contents, FileProbes probes)
       throws IOException, InterruptedException {
     Map<Boolean, List<Listed>> byTier =
         contents.files().stream()
             .filter(file -> !FileProbes.isTooSmall(file))
             .collect(Collectors.groupingBy(file -> Subfolders.isInTier(file.name())));
     if (byTier.size() < 2) {
-      return false;
+      return List.of();
     }
     List<Listed> sample = new ArrayList<>();
     byTier.values().stream()
@@ -48,9 +50,14 @@ final class TierCheck {
             .sorted(HistoryFile.NEWEST_FIRST)
             .toList();
     List<HistoryFile> outside = all.stream().filter(file -> !file.isInTier()).toList();
-    return !outside.isEmpty()
-        && !outside.getFirst().time().plus(MAX_LAG).isBefore(all.getFirst().time())
-        && countDrops(all) > countDrops(outside);
+    return !outside.isEmpty() && countDrops(all) > countDrops(outside) ? all : List.of();
+  }
+
+  /** Returns whether a conflict has a current snapshot outside the tiers. */
+  static boolean overrulesTiers(List<HistoryFile> conflict) {
+    return conflict.stream()
+        .anyMatch(file ->
+            !file.isInTier() && !file.time().plus(MAX_LAG).isBefore(conflict.getFirst().time()));
   }
 
   /**

@@ -28,11 +28,12 @@ public final class RaftIndexOrder {
         position++) {
       timeline.get(position).filter(HistoryFile::isSelectable).ifPresent(files::add);
     }
-    List<Integer> drops =
-        IntStream.range(1, files.size())
-            .filter(i -> files.get(i - 1).raftIndex() < files.get(i).raftIndex())
-            .boxed()
-            .toList();
+    List<Integer> drops = dropsIn(files);
+    if (drops.isEmpty() && !files.isEmpty()) {
+      // After this cluster's job has stopped, all ten can come from another cluster's tier.
+      files = timeline.conflictAbout(files.getFirst());
+      drops = dropsIn(files).stream().limit(1).toList();
+    }
     if (drops.isEmpty()) {
       return new Finding(Result.INDEX_IN_ORDER);
     }
@@ -49,5 +50,12 @@ public final class RaftIndexOrder {
             older.raftIndex(),
             address.text(),
             address.folder()));
+  }
+
+  private static List<Integer> dropsIn(List<HistoryFile> newestFirst) {
+    return IntStream.range(1, newestFirst.size())
+        .filter(i -> newestFirst.get(i - 1).raftIndex() < newestFirst.get(i).raftIndex())
+        .boxed()
+        .toList();
   }
 }

@@ -88,6 +88,18 @@ final class TierLayoutsIT extends HistoryFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {100, 5_000})
+  void otherClustersTierWarnsAfterTheOwnJobHasStopped(int otherIndex) throws IOException {
+    store("prod-1.snap", 54, 900);
+    store("prod-2.snap", 30, 910);
+    for (int hour = 1; hour < 60; hour += 2) {
+      store("hourly/test-" + hour + ".snap", hour, otherIndex - hour);
+    }
+
+    assertThat(selectStrictly("hourly/test-1.snap")).contains("prod-2.snap", "another cluster");
+  }
+
+  @ParameterizedTest
   @CsvSource({"25, manual.snap", "26, daily/new.snap"})
   void onlyASnapshotOfTheLastDayOverrulesTiersThatSpanARebuild(int hoursAgo, String expected)
       throws IOException {

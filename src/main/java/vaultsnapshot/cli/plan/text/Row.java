@@ -78,8 +78,8 @@ record Row(
   /** Returns the path with all details, on one line if they fit there and the row has no source. */
   List<Line> lines(Layout layout) {
     // A replaced password is easy to miss after several lines of added fields.
-boolean addsMany = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
-List<String> details = details(addsMany ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
+    boolean addsMany = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
+    List<String> details = details(addsMany ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
     String start = marker.before(SafeText.word(path), pause);
     String joined = (start + "  " + String.join("; ", details)).stripTrailing();
     List<Line> lines = new ArrayList<>();

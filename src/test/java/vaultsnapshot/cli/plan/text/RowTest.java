@@ -19,6 +19,6 @@ final class RowTest {
     Row row = new Row(Row.Marker.UPDATE, "secret/db", false, fields, List.of(), List::of);
 
     assertThat(row.summary(new Layout(80)).text()).contains("replace token").endsWith("...");
-assertThat(row.lines(new Layout(80)).get(1).text()).endsWith("replace token");
+    assertThat(row.lines(new Layout(80)).get(1).text()).endsWith("replace token");
   }
 }
