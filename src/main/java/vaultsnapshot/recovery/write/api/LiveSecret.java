@@ -87,6 +87,8 @@ public final class LiveSecret {
         prefersUndelete
             && settings.state() == State.SAME
             && versionOf(wanted).equals(Optional.of(versions.current()))
+            // Saved plans have a new version for these, even if the mount turns their expiry off.
+            && SecretLimits.lifetime(wanted.settings(), Json.of()).isEmpty()
             && canUndelete();
     Difference difference =
         (undeletes ? undeletion() : compareValue(wanted, value, named)).losing(settings.lost());

@@ -177,11 +177,7 @@ final class SafeAdviceIT {
   @ParameterizedTest
   @ValueSource(strings = {"recover", "undo"})
   void mountThatDisablesExpiryAnnouncesNone(String command) {
-    vault.enable(name, "kv2");
-    vault.write(name + "/config", "{'delete_version_after':'-1s'}");
-    vault.write(name + "/metadata/db", "{'delete_version_after':'1h'}");
-    put(name + "/data/db", "right");
-    String snapshot = vault.snapshot();
+    String snapshot = writeWithDisabledExpiry();
     put(name + "/data/db", "wrong");
 
     JsonPlan plan = JsonPlan.of(repair(command, snapshot, name + "/"), 0);
@@ -189,6 +185,26 @@ final class SafeAdviceIT {
     assertThat(vault.read(name + "/data/db").toString()).contains("\"deletion_time\":\"\"");
     assertThat(plan.written()).containsExactly(name + "/db");
     assertThat(plan.codes(name + "/db")).doesNotContain(SideEffect.DELETED_AFTER);
+  }
+
+  /** Saved plans of version 0.12 approve a new version, so an undelete would outdate them. */
+  @Test
+  void deletedSecretWithDisabledExpiryGetsANewVersion() {
+    String snapshot = writeWithDisabledExpiry();
+    vault.delete(name + "/data/db");
+
+    JsonPlan plan = JsonPlan.of(vault.recover(snapshot, name + "/db", "--yes", "--json"), 0);
+
+    assertThat(plan.codes(name + "/db")).isEmpty();
+    assertThat(vault.read(name + "/metadata/db", "current_version")).isEqualTo("2");
+  }
+
+  private String writeWithDisabledExpiry() {
+    vault.enable(name, "kv2");
+    vault.write(name + "/config", "{'delete_version_after':'-1s'}");
+    vault.write(name + "/metadata/db", "{'delete_version_after':'1h'}");
+    put(name + "/data/db", "right");
+    return vault.snapshot();
   }
 
   /** Returns a snapshot from before the namespace's secret {@code kv/db} was overwritten. */
