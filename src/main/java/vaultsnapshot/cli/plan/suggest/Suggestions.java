@@ -106,7 +106,10 @@ public record Suggestions(
   public String again() {
     return command(SuggestedCommand::again)
         .map("run:"::concat)
-        .orElseGet(() -> "repeat your command with " + snapshotOption());
+        // The command's other paths may have been recovered from a newer snapshot.
+        .orElseGet(() ->
+            "run 'recover' for only this plan's paths, with the same options and "
+                + snapshotOption());
   }
 
   /**

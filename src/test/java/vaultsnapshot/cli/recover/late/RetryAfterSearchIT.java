@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ final class RetryAfterSearchIT {
     cluster = new BackedUpCluster(2);
     vault = cluster.vault;
     vault.enable("secret", "kv2");
-    List<String> secrets = List.of("denied", "interrupted");
+    List<String> secrets = List.of("denied", "interrupted", "listed");
     secrets.forEach(secret -> cluster.put(secret, "right"));
     vault.write(GROUP, "{'policies':'original'}");
     cluster.backUpUntil(2);
@@ -81,6 +83,19 @@ final class RetryAfterSearchIT {
           .singleElement()
           .asString()
           .contains(cluster.key(2));
+    }
+  }
+
+  /** The file's other paths may have been recovered from a newer snapshot. */
+  @Test
+  void pathsFileIsNotRepeatedWithTheOlderSnapshot() throws IOException {
+    Path file = Files.writeString(vault.file("paths"), "secret/listed\n");
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.failOnce("secret/data/listed"::equals, FaultyConnection.Fault.DENIED);
+
+      assertThat(searchThrough(connection, "--paths=" + file))
+          .containsSubsequence("for only this plan's paths", cluster.key(2))
+          .doesNotContain("repeat your command");
     }
   }
 
