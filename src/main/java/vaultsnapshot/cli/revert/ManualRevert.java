@@ -242,6 +242,8 @@ final class ManualRevert {
   private List<String> created(Predicate<FullPath> mayBeWritten) {
     return changes(mayBeWritten)
         .filter(change -> creates(change) && change.access().isEmpty())
+        // After a revert, this path has the mount that the run moved aside.
+        .filter(change -> !change.has(SideEffect.MOVES_MOUNT_ASIDE))
         .map(change -> report.suggestions().path(change.path()))
         .toList();
   }

@@ -136,6 +136,20 @@ final class SafeAdviceIT {
         .endsWith(": " + staging + "payments");
   }
 
+  @Test
+  void mountThatTheRevertMovesBackIsNotListedAsCreated() throws IOException {
+    vault.enable(name, "kv1");
+    put(name + "/old", "old");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/" + name);
+    vault.enable(name, "kv1");
+    put(name + "/new", "new");
+
+    output(repair("undo", snapshot, name + "/"), 0);
+
+    assertThat(revertFile()).contains("first move " + name + "/").doesNotContain("stays");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"recover", "undo"})
   void writeThatTimedOutMayStillArrive(String command) throws IOException {
