@@ -217,7 +217,7 @@ final class ProblemTexts {
       case WRITTEN_MEANWHILE ->
           "Another version was written meanwhile. Check the current value before you replace it, because it may be newer work.";
       case DELETE_AND_RETRY ->
-          "This run created the item but couldn't finish it, and a second run would skip it. Delete the item, then run 'recover' again:"
+          "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
               + note.vault("delete", note.paths())
               + note.suggest().command(SuggestedCommand::again).orElse("");
       case UNDELETE_MANUALLY ->

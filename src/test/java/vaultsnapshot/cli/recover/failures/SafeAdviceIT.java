@@ -167,6 +167,20 @@ final class SafeAdviceIT {
     assertThat(revertFile()).contains("kv/" + name + " (version 2)");
   }
 
+  @Test
+  void groupWhoseCreationTimedOutIsNotCalledCreated() {
+    String group = "identity/group/name/" + name;
+    vault.write(group, "{'policies':'app'}");
+    String snapshot = vault.snapshot();
+    vault.delete(group);
+    connection.failAtGateway(504, false);
+
+    String result = output(repair("recover", snapshot, group), 3);
+
+    assertThat(vault.has(group)).isFalse();
+    assertThat(result).contains("may still arrive").doesNotContain("This run created");
+  }
+
   /** The recovered value is one letter, so redacting it garbles Vault's error. */
   @ParameterizedTest
   @CsvSource({"recover, false", "recover, true", "undo, false"})
