@@ -65,13 +65,17 @@ public record Verdict(Merge merge, SnapshotDiff since) {
                 skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
     // Drop new conflicts on items that this run wrote only partly. The repeated merge mistakes such
-    // an item for someone else's later edit.
-    Set<FullPath> partial =
-        failedPaths(failures.stream().filter(skip -> skip.has(Problem.PARTLY_WRITTEN)).toList());
+    // an item for someone else's later edit. A refused check-and-set is already reported too.
+    Set<FullPath> explained =
+        failedPaths(
+            failures.stream()
+                .filter(
+                    skip -> skip.has(Problem.PARTLY_WRITTEN) || skip.has(Problem.WRITTEN_MEANWHILE))
+                .toList());
     Set<Skip> planned = Set.copyOf(plan.skipped());
     remaining.removeIf(skip ->
         skip.category() == Skip.Category.CONFLICT
-            && partial.contains(skip.path())
+            && explained.contains(skip.path())
             && !planned.contains(skip));
     remaining.addAll(failures);
     wanted.removeAll(failedPaths(remaining));

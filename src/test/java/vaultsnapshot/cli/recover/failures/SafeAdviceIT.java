@@ -198,7 +198,7 @@ final class SafeAdviceIT {
     assertThat(JsonPlan.of(result, 3).codes("kv/" + name))
         .contains(Problem.STATE_UNKNOWN)
         .doesNotContain(Problem.PARTLY_WRITTEN, Problem.RETRY_WITH_OVERWRITE);
-    assertThat(result.err()).contains("Another version was written");
+    assertThat(result.err()).contains("Another version was written").doesNotContain("conflict");
     assertThat(get(data)).isEqualTo("colleague");
   }
 
