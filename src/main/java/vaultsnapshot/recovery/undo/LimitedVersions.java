@@ -188,14 +188,20 @@ final class LimitedVersions {
                 return;
               }
               Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
+              // Saved plans ignore the engine's -1s, and another undelete in one of their secrets
+              // would outdate them.
+              Limits expiry =
+                  SecretLimits.disablesExpiry(engine.old()) && hasValueToRevert(item)
+                      ? new Limits(new JsonObject(), engine.damaged())
+                      : engine;
               // Ignore versions that are so old that they would also have expired under the
               // delete_version_after from before the incident.
               Instant oldest =
-                  SecretLimits.lifetime(own.old(), engine.old())
+                  SecretLimits.lifetime(own.old(), expiry.old())
                       .map(now::minus)
                       .filter(since::isBefore)
                       .orElse(since);
-              shortenedLifetime(own, engine)
+              shortenedLifetime(own, expiry)
                   .map(lifetime -> secret.endsAfter(lifetime, afterRun(item, oldest)))
                   .filter(ends -> !ends.isEmpty())
                   .ifPresent(ends ->
@@ -208,6 +214,16 @@ final class LimitedVersions {
               }
             });
     return new Merge(kept, findInFirstSnapshot(gaps));
+  }
+
+  private boolean hasValueToRevert(ItemRef item) {
+    SecretState old = states.from.secrets().get(item.id());
+    SecretState damaged = states.to.secrets().get(item.id());
+    return selection.wants(item)
+        && old != null
+        && damaged != null
+        && old.hash().isPresent()
+        && !old.hash().equals(damaged.hash());
   }
 
   /** Moves a time past the version that a run wrote, which its revert must never undelete. */

@@ -74,9 +74,13 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return shorterLifetime(own, engine).map(SecretLimits::parse);
   }
 
+  /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
+  public static boolean disablesExpiry(JsonObject engine) {
+    return Json.text(engine, "delete_version_after").equals(Optional.of("-1s"));
+  }
+
   private static Optional<String> shorterLifetime(JsonObject own, JsonObject engine) {
-    // An engine stores any negative duration as -1s, which also turns off its secrets' own expiry.
-    if (Json.text(engine, "delete_version_after").equals(Optional.of("-1s"))) {
+    if (disablesExpiry(engine)) {
       return Optional.empty();
     }
     return Stream.of(own, engine)

@@ -227,6 +227,23 @@ final class SafeAdviceIT {
     assertThat(vault.read(name + "/metadata/db", "current_version")).isEqualTo("2");
   }
 
+  /** Saved plans of version 0.12 approve no undelete in a secret that they overwrite. */
+  @Test
+  void disablingExpiryAgainKeepsOnlyTheValuesThatAreNotReverted() {
+    String snapshot = writeWithDisabledExpiry();
+    vault.write(name + "/config", "{'delete_version_after':'0s'}");
+    put(name + "/data/db", "wrong");
+    vault.write(name + "/metadata/later", "{'delete_version_after':'1h'}");
+    put(name + "/data/later", "intended");
+
+    JsonPlan plan = JsonPlan.of(repair("undo", snapshot, name + "/"), 0);
+
+    assertThat(plan.codes(name + "/db")).doesNotContain(SideEffect.UNDELETES_VERSIONS);
+    assertThat(List.of("db", "later"))
+        .map(secret -> vault.read(name + "/data/" + secret).toString())
+        .allMatch(version -> version.contains("\"deletion_time\":\"\""));
+  }
+
   private String writeWithDisabledExpiry() {
     vault.enable(name, "kv2");
     vault.write(name + "/config", "{'delete_version_after':'-1s'}");
