@@ -8,9 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.lambda.LambdaClient;
-import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
@@ -83,18 +80,6 @@ final class DrillAccount implements AutoCloseable {
   void connect(String function, String region) {
     Map<String, String> variables = Map.of("AWS_REGION", region, "AWS_DEFAULT_REGION", region);
     lambda.connect(function, options -> options.using(aws).withVariables(variables));
-  }
-
-  /** Invokes the function as its schedule could at any time. Returns whether it stored a backup. */
-  boolean runSchedule(String function) {
-    try (LambdaClient client = aws.client(LambdaClient.builder())) {
-      return client
-              .invoke(call -> call.functionName(function).payload(SdkBytes.fromUtf8String("{}")))
-              .functionError()
-          == null;
-    } catch (TooManyRequestsException suspended) {
-      return false;
-    }
   }
 
   private List<String> objects() {

@@ -78,8 +78,16 @@ final class Outage implements AutoCloseable {
     }
   }
 
-  boolean runSchedule() {
-    return account.runSchedule(function);
+  /** Invokes the function as its schedule could at any time. Returns whether it stored a backup. */
+  boolean runSchedule() throws IOException, InterruptedException {
+    String invoke =
+        "AWS_MAX_ATTEMPTS=1 aws lambda invoke --cli-read-timeout 0 --payload {} --function-name "
+            + function;
+    String screen = operator.type(invoke + " answer.json && jq -r .status answer.json || true");
+    assertThat(screen)
+        .as("run or suspended")
+        .containsAnyOf("StatusCode", "TooManyRequestsException");
+    return screen.contains("stored");
   }
 
   /** Lets the operator reach the KMS of the nodes' seal, which is in the shared LocalStack. */
