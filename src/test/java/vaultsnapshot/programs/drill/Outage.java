@@ -119,6 +119,10 @@ final class Outage implements AutoCloseable {
       // This cluster has no database. Drill runs these commands.
       return "";
     }
+    if (block.contains(" -init ")) {
+      // The page says to replace the keys on the active node.
+      return "export VAULT_ADDR=" + cluster.leader().address() + "\n" + block;
+    }
     if (block.contains("ACCESSOR")) {
       String own =
           operator.api().get("auth/token/lookup-self").data().get("accessor").getAsString();
