@@ -40,7 +40,11 @@ public sealed interface Answer {
   }
 
   /** The user wants only these fields of a KV secret. */
-  record Fields(List<String> names) implements OtherPlan {}
+  record Fields(List<String> names, boolean meansAllMissing) implements OtherPlan {
+    public RecoveryRequest applyTo(RecoveryRequest request) {
+      return request.withFields(names, meansAllMissing);
+    }
+  }
 
   /** The user wants the version of a KV secret that this request selects. */
   record Version(RecoveryRequest request) implements OtherPlan {}

@@ -33,7 +33,11 @@ public record Menu(CommandContext context, List<Choice> choices) {
         question,
         List.of("y", "yes"),
         List.of("n", "no", ""),
-        choices.isEmpty() ? "Type y or n." : "Type y, n, or one of the options.");
+        switch (choices.size()) {
+          case 0 -> "Type y or n.";
+          case 1 -> "Type y, n or %s.".formatted(choices.getFirst().label());
+          default -> "Type y, n, or one of the options.";
+        });
   }
 
   /** Asks for one of a cluster's host names, which means yes. */

@@ -15,6 +15,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 import vaultsnapshot.recovery.write.api.SecretInCluster;
 
@@ -38,20 +39,12 @@ final class DeadEnds {
       }
       SecretInCluster live = secret.live().orElseThrow();
       List<KvVersion> versions = live.versions();
-      Optional<KvVersion> previous =
-          versions.stream()
-              .filter(version -> version.isReadable() && !version.isCurrent())
-              .findFirst();
       // After a deletion, the deleted version is the wanted one, and the previous one is retired.
-      if (previous.isEmpty()
-          || versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
+      if (versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
-      if (request.choice().hasFields()
-          && !request
-              .choice()
-              .missingFrom(secret.valueFor(request.withLive(previous.get())))
-              .isEmpty()) {
+      Optional<KvVersion> previous = findPrevious(versions, secret, request);
+      if (previous.isEmpty()) {
         return;
       }
       String advice =
@@ -66,6 +59,21 @@ final class DeadEnds {
     } catch (ExplainedException unreadable) {
       // The result is still right without this advice.
     }
+  }
+
+  private static Optional<KvVersion> findPrevious(
+      List<KvVersion> versions, SingleSecret secret, RecoveryRequest request)
+      throws IOException, InterruptedException {
+    SecretChoice choice = request.choice();
+    for (KvVersion version : versions) {
+      if (version.isReadable()
+          && !version.isCurrent()
+          && (!choice.hasFields()
+              || choice.missingFrom(secret.valueFor(request.withLive(version))).isEmpty())) {
+        return Optional.of(version);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Corrects {@code --field host,user}, which isn't split because a name can contain a comma. */

@@ -1,20 +1,25 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.recover.NearestNames;
 
 /**
  * Lists the fields in which a KV secret differs from its recovered value, and asks which to
  * recover.
+ *
+ * @param allNames reads the names in the recovered value, including those that don't differ
  */
-record FieldPicker(CommandContext context, List<FieldDiff> edits) {
+record FieldPicker(CommandContext context, List<FieldDiff> edits, Task<Set<String>> allNames) {
 
   /** Returns all missing fields without asking. Someone may have added them since the plan. */
   List<String> allMissing() {
@@ -70,13 +75,21 @@ record FieldPicker(CommandContext context, List<FieldDiff> edits) {
   }
 
   /** The warning omits the typed text, because the user may have pasted a secret. */
-  private void warnOfUnknown(List<String> names, List<String> offered) {
+  private void warnOfUnknown(List<String> names, List<String> offered)
+      throws IOException, InterruptedException {
     String unknown =
         names.stream().filter(name -> !offered.contains(name)).findFirst().orElseThrow();
+    // Among only the offered fields, the nearest to "port" could be "password".
+    Set<String> known = new HashSet<>(allNames.run());
+    edits.forEach(field -> known.add(field.name()));
     context.warn(
-        "Name %d of your answer isn't in the list. The nearest is %s."
+        "Name %d of your answer isn't in the list. %s"
             .formatted(
-                names.indexOf(unknown) + 1, SafeText.word(NearestNames.nearest(unknown, offered))));
+                names.indexOf(unknown) + 1,
+                known.contains(unknown)
+                    ? "That field has nothing to recover."
+                    : "The nearest field is %s."
+                        .formatted(SafeText.word(NearestNames.nearest(unknown, known)))));
   }
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */

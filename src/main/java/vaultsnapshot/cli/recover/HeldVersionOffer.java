@@ -90,7 +90,7 @@ record HeldVersionOffer(
             .and(older);
     PlanReport report = execution.withBackup(report(plan)).withHints(offer.hints());
     return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
-      case Answer.Fields fields -> with(request.withFields(fields.names())).offer(older);
+      case Answer.Fields fields -> with(fields.applyTo(request)).offer(older);
       case Answer.Version version ->
           new Ended(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));

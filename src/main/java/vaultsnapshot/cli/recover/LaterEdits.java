@@ -99,7 +99,7 @@ record LaterEdits(String from, String to, Set<FullPath> items, Set<FullPath> pol
   }
 
   static boolean isLabel(FieldDiff field) {
-    return field.name().startsWith("custom_metadata");
+    return field.name().matches("(?s)custom_metadata(\\..*)?");
   }
 
   private static boolean hasOtherPolicyText(ChangedItem item) {

@@ -89,7 +89,7 @@ final class SearchPolicy {
   /** The event that a search found no suitable snapshot. */
   record Exhausted() implements Event {}
 
-  /** The event that a search skipped all of its snapshots, so that it proves nothing. */
+  /** The event that a search skipped all of its snapshots, or its question got no valid answer. */
   record Unsearched() implements Event {}
 
   /**

@@ -54,10 +54,14 @@ final class SecretMenu {
     List<Choice> choices = new ArrayList<>();
     if (offersFields && doesMoreThanRefill(change)) {
       choices.add(
-          choice("[m]issing fields only", "m|missing", _ -> answerFor(fieldPicker().allMissing())));
+          choice(
+              "[m]issing fields only",
+              "m|missing",
+              _ -> answerFor(fieldPicker().allMissing(), true)));
     }
     if (offersFields) {
-      choices.add(choice("[f]ields", "f|fields?", typed -> answerFor(fieldPicker().ask(typed))));
+      choices.add(
+          choice("[f]ields", "f|fields?", typed -> answerFor(fieldPicker().ask(typed), false)));
     }
     if (skipsVersions
         || change.has(SideEffect.KEEPS_VERSION)
@@ -141,17 +145,26 @@ final class SecretMenu {
   }
 
   private Optional<Answer> chooseVersion(String typed) throws IOException, InterruptedException {
-    return new VersionPicker(execution.context(), secret.orElseThrow().history(), request)
-        .ask(typed)
-        .map(Answer.Version::new);
+    SingleSecret named = secret.orElseThrow();
+    Optional<RecoveryRequest> chosen =
+        new VersionPicker(execution.context(), named.history(), request.withOnlyNamedFields())
+            .ask(typed);
+    if (chosen.isPresent() && request.choice().meansAllMissing()) {
+      return Optional.of(new Answer.Version(named.onlyMissing(chosen.get())));
+    }
+    return chosen.map(Answer.Version::new);
   }
 
-  private static Optional<Answer> answerFor(List<String> names) {
-    return names.isEmpty() ? Optional.empty() : Optional.of(new Answer.Fields(names));
+  private static Optional<Answer> answerFor(List<String> names, boolean meansAllMissing) {
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Answer.Fields(names, meansAllMissing));
   }
 
   private FieldPicker fieldPicker() throws IOException, InterruptedException {
-    return new FieldPicker(execution.context(), secret.orElseThrow().editsFor(request));
+    SingleSecret named = secret.orElseThrow();
+    return new FieldPicker(
+        execution.context(), named.editsFor(request), () -> named.valueFor(request).keySet());
   }
 
   /**

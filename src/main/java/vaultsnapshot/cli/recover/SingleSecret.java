@@ -93,6 +93,13 @@ final class SingleSecret {
         valueFor(request));
   }
 
+  /**
+   * Narrows a request to the fields that are missing now. If none is, it selects the whole value.
+   */
+  RecoveryRequest onlyMissing(RecoveryRequest request) throws IOException, InterruptedException {
+    return request.withFields(FieldDiff.Edit.ADD.namesIn(editsFor(request)), true);
+  }
+
   private static ExplainedException changed() {
     return new ExplainedException(
         "The secret has changed since the plan was made. Quit, and run the command again.");

@@ -107,17 +107,11 @@ final class VersionPicker {
   }
 
   private void show() throws IOException, InterruptedException {
-    boolean hasAuthors =
-        history.newestFirst().stream().anyMatch(entry -> entry.version().author().isPresent());
-    TextTable table =
-        new TextTable(0)
-            .row("VERSION", "WRITTEN (UTC)" + (hasAuthors ? "        BY" : ""), "CHANGES");
+    TextTable table = new TextTable(0).row("VERSION", "WRITTEN (UTC)", "CHANGES");
     for (Entry entry : history.newestFirst()) {
-      KvVersion version = entry.version();
-      String author = version.author().map(name -> "  " + SafeText.word(name)).orElse("");
       table.row(
           labelOf(entry),
-          Times.inUtc(version.writtenAt()) + author,
+          Times.inUtc(entry.version().writtenAt()),
           changesOf(entry),
           marksOf(entry));
     }
@@ -189,6 +183,7 @@ final class VersionPicker {
         .isPresent()) {
       marks.add("in this plan");
     }
+    entry.version().author().ifPresent(name -> marks.add("written by " + SafeText.word(name)));
     return String.join(", ", marks);
   }
 }

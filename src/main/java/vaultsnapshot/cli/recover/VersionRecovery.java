@@ -75,7 +75,7 @@ final class VersionRecovery {
             : fromSnapshot(request, menu);
     return switch (review) {
       case Review.Ended ended -> ended.result();
-      case Answer.Fields fields -> recover(request.withFields(fields.names()));
+      case Answer.Fields fields -> recover(fields.applyTo(request));
       case Answer.Version version -> recover(version.request());
       case Answer.Older _ -> throw new IllegalStateException("No search was offered");
     };

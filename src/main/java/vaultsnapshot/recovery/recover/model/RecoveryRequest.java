@@ -107,8 +107,13 @@ public record RecoveryRequest(
     return new RecoveryRequest(api, item, item, oldCredentials, version, permissions, choice);
   }
 
-  public RecoveryRequest withFields(List<String> fields) {
-    return choosing(version, new SecretChoice(fields, choice.liveVersion()));
+  public RecoveryRequest withFields(List<String> fields, boolean meansAllMissing) {
+    return choosing(version, new SecretChoice(fields, choice.liveVersion(), meansAllMissing));
+  }
+
+  /** Drops the fields that were only chosen because one version's plan found them missing. */
+  public RecoveryRequest withOnlyNamedFields() {
+    return choice.meansAllMissing() ? withFields(List.of(), false) : this;
   }
 
   public RecoveryRequest withLive(KvVersion inCluster) {

@@ -11,8 +11,11 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  *
  * @param fields the top-level fields to recover, or an empty list for the whole value
  * @param liveVersion the running cluster's version to recover, instead of a snapshot's
+ * @param meansAllMissing whether the user asked for all missing fields instead of naming them.
+ *     Another version or snapshot then needs its own list
  */
-public record SecretChoice(List<String> fields, Optional<LiveVersion> liveVersion) {
+public record SecretChoice(
+    List<String> fields, Optional<LiveVersion> liveVersion, boolean meansAllMissing) {
 
   public static final SecretChoice NONE = new SecretChoice(List.of(), Optional.empty());
 
@@ -32,6 +35,10 @@ public record SecretChoice(List<String> fields, Optional<LiveVersion> liveVersio
     fields = fields.stream().distinct().sorted().toList();
   }
 
+  public SecretChoice(List<String> fields, Optional<LiveVersion> liveVersion) {
+    this(fields, liveVersion, false);
+  }
+
   public boolean isMade() {
     return hasFields() || liveVersion.isPresent();
   }
@@ -42,7 +49,9 @@ public record SecretChoice(List<String> fields, Optional<LiveVersion> liveVersio
 
   public SecretChoice withLive(KvVersion version) {
     return new SecretChoice(
-        fields, Optional.of(new LiveVersion(version.number(), Optional.of(version.writtenAt()))));
+        fields,
+        Optional.of(new LiveVersion(version.number(), Optional.of(version.writtenAt()))),
+        meansAllMissing);
   }
 
   /** Returns the chosen fields that a value lacks. */

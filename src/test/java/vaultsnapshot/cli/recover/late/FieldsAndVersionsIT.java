@@ -48,6 +48,7 @@ final class FieldsAndVersionsIT {
     put("searched", "{'a':'1','b':'1'}");
     cluster.backUpUntil(4);
     put("searched", "{'a':'2','b':'2'}");
+    put("shrunk", withPort(OLD));
     cluster.backUpUntil(3);
     put("searched", "{'a':'2','b':'3'}");
     List<String> dropped = names("dropped", 16);
@@ -60,7 +61,7 @@ final class FieldsAndVersionsIT {
     putAsDeployJob("authored");
     List<String> stale = names("stale", 2);
     List<String> rotated = names("rotated", 5);
-    Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked"))
+    Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked", "shrunk", "renamed"))
         .flatMap(List::stream)
         .forEach(name -> put(name, OLD));
     // The keyless offer ignores versions within the rounding of a snapshot's time.
@@ -75,6 +76,8 @@ final class FieldsAndVersionsIT {
         .forEach(name -> put(name, ROTATED, "{'password':'VALUE-bad'}"));
     put("searched", "{'a':'3','b':'4'}");
     put("labelled", ONLY_PASSWORD);
+    put("shrunk", ONLY_PASSWORD);
+    put("renamed", OLD.replace("username", "login"), ONLY_PASSWORD);
     names("large", 3).forEach(name -> put(name, ONLY_PASSWORD));
     vault.write("plain/db", ONLY_PASSWORD);
     put("unlabelled", ROTATED);
@@ -180,6 +183,17 @@ final class FieldsAndVersionsIT {
   }
 
   @Test
+  void oneKeyCoversTheMissingFieldsOfTheNextVersionOrSnapshot() {
+    assertThat(recover(3, "renamed --field username", KEYS, "n")).contains("--live-version 1");
+    recover(0, "renamed" + BEFORE, "m", "v 2", "y");
+    // The second search finds nothing, and returns to the plan of the first.
+    recover(0, "shrunk" + BEFORE, "m", "o", KEYS, "o", "y");
+
+    assertReads("renamed", ROTATED.replace("username", "login"));
+    assertReads("shrunk", withPort(ROTATED));
+  }
+
+  @Test
   void oneKeyCorrectsAChoiceOfTheWrongField() {
     recover(0, "dropped11" + BEFORE, "f password", "m", "y");
     assertReads("dropped11", ROTATED);
@@ -201,6 +215,7 @@ final class FieldsAndVersionsIT {
     assertThat(recover(0, "dropped12", KEYS, "q")).doesNotContain("Type y");
     assertThat(recover(3, "absent", KEYS, "VALUE", "y"))
         .contains("Type y or n.", "None of the searched");
+    assertThat(recover(3, "dropped12", KEYS, "x", "x", "x")).contains("weren't searched");
     recover(0, "dropped12", KEYS, "VALUE", "y", "y");
     recover(0, "dropped13" + BEFORE, "VALUE", "y");
 
@@ -210,8 +225,12 @@ final class FieldsAndVersionsIT {
   @Test
   void unknownFieldIsNamedOnlyByItsPosition() {
     assertThat(recover(3, "dropped7" + BEFORE, "f hots", "host usrname", "", "q"))
-        .containsSubsequence("Name 1 ", "nearest is host.", "Name 2 ", "nearest is username.")
+        .containsSubsequence(
+            "Name 1 ", "nearest field is host.", "Name 2 ", "nearest field is username.")
         .doesNotContain("hots", "usrname");
+    assertThat(recover(3, "unlabelled" + BEFORE, "f host", "", "q"))
+        .contains("has nothing to recover")
+        .doesNotContain("nearest");
   }
 
   @Test
@@ -253,9 +272,9 @@ final class FieldsAndVersionsIT {
 
     if (vault.read("secret/metadata/authored").toString().contains("created_by")) {
       assertThat(screen)
-          .containsPattern("2  .*  root .*\n +1  .*  token-deploy .*\n +s1  .*  token-deploy ");
+          .containsPattern("2  .*by root\n +1  .*by token-deploy\n +s1  .*by token-deploy\n");
     } else {
-      assertThat(screen).containsPattern("\\(UTC\\) +CHANGES");
+      assertThat(screen).contains("CHANGES").doesNotContain("by root");
     }
   }
 
@@ -271,7 +290,8 @@ final class FieldsAndVersionsIT {
   void rotationBetweenTwoBackupsIsRecovered() {
     assertThat(recover(0, "rotated0" + BEFORE, "v", "3", "9", "2", "y"))
         .containsSubsequence("was written 2 times", "Type v")
-        .containsPattern("3  .*  ~ password, - host, - username +current\n +2  .*  ~ password\n");
+        .containsPattern(
+            "3  .*  ~ password, - host, - username +current.*\n +2  .*  ~ password\\s");
     vault.write("secret/metadata/rotated1", "{'custom_metadata':{'owner':'later'}}");
     recover(0, "rotated1", KEYS, "v", "2", "y");
     assertThat(recover(0, "rotated2", KEYS, "v", "", "y", "v", "2", "y"))
@@ -382,7 +402,7 @@ final class FieldsAndVersionsIT {
   @Test
   void reusedNumberHasTwoRows() {
     assertThat(recover(0, "reused" + BEFORE, KEYS, "v", "s1", "f", "host username", "y"))
-        .containsPattern(" 1  .*\\+ other\n +s1  .*\\+ host");
+        .containsPattern(" 1  .*\\+ other.*\n +s1  .*\\+ host");
     assertReads("reused", ROTATED);
   }
 
@@ -390,7 +410,7 @@ final class FieldsAndVersionsIT {
   void deletedAndDestroyedVersionsAreMarkedAndStaySo() {
     JsonObject metadata = vault.read("secret/metadata/marked");
     assertThat(recover(3, "marked" + BEFORE, "v", "2", "3", "", "q"))
-        .containsPattern("\\(since 1\\) +current\n +3 .* destroyed\n +2 .* deleted\n");
+        .containsPattern("\\(since 1\\) +current.*\n +3 .* destroyed.*\n +2 .* deleted.*\n");
     assertThat(recover(0, "marked", KEYS, "n")).contains("--live-version 1");
     assertThat(vault.read("secret/metadata/marked")).isEqualTo(metadata);
   }
