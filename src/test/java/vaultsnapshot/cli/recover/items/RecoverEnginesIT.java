@@ -954,8 +954,9 @@ final class RecoverEnginesIT {
   @Test
   @Tag("openbao-only")
   void namespaceIsRecovered() {
-    // Without a KV engine in the root namespace, 'kv list' fails there.
+    // Without a secret in the root namespace, 'kv list' fails there.
     KvEngines.mount(api, "beside-team", "1");
+    api.post("beside-team/app", json("{'password': 'old'}"));
     api.post("sys/namespaces/team");
     api.post("team/sys/namespaces/child");
     api.post("team/child/sys/mounts/secret", json("{'type': 'kv', 'options': {'version': '2'}}"));
