@@ -49,12 +49,17 @@ import vaultsnapshot.support.servers.Product;
 @Tag("vault")
 final class SnapshotChecksIT {
   private static final String ALICE = "identity/entity/name/alice";
+  private static final String BOB = "identity/entity/name/bob";
   private static final String OTHER_KEY = "a different seal key";
   private static final String UNTIED = "nothing shows that the snapshot is this cluster's";
   private static final String INDEX_DROPS = "has the Raft index";
 
   @TempDir private static Path folder;
   @AutoClose private static LocalCluster production;
+
+  /** Has no data, and a Shamir seal whose keys no test enters. */
+  @AutoClose private static LocalCluster empty;
+
   private static Path old;
   private static Path genuine;
   private static Path withoutId;
@@ -64,6 +69,7 @@ final class SnapshotChecksIT {
 
   private final Map<String, String> bucket = Buckets.newBucket("prod");
   private int uploads;
+  private LocalCluster target = production;
 
   enum Source {
     FILE,
@@ -74,16 +80,21 @@ final class SnapshotChecksIT {
   @BeforeAll
   static void start() throws IOException {
     production = LocalCluster.start(Product.VAULT, 1, "checks-production");
+    empty = LocalCluster.start(Product.OPENBAO, 1);
+    production.admin().post(BOB, Json.of());
+
     fill(production, "reader");
     old = production.admin().snapshot(newFile());
     fill(production, "writer");
     genuine = production.admin().snapshot(newFile());
     fill(production, "nothing");
+    production.admin().delete(BOB);
     withoutId =
         Files.write(
             newFile(), new CraftedSnapshot(open(genuine)).without(OpenSnapshot.CLUSTER).archive());
     try (LocalCluster staging = LocalCluster.start(Product.VAULT, 1, "checks-staging")) {
       fill(staging, "admin");
+
       ofStaging =
           Files.write(
               newFile(),
@@ -293,6 +304,7 @@ final class SnapshotChecksIT {
           .contains(Map.of("role", "writer"));
     } finally {
       fill(production, "nothing");
+      production.admin().delete(BOB);
     }
   }
 
@@ -307,6 +319,124 @@ final class SnapshotChecksIT {
     assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.DAMAGED);
     assertThat(new KvStore(production.admin(), "kv").read("db"))
         .contains(Map.of("role", "nothing"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"diff 0.snap 1.snap", "diff --since 1d"})
+  void diffChecksBothSnapshots(String command) throws IOException {
+    for (String history : List.of(directory(withoutId, genuine), directory(old, withoutId))) {
+      assertThat(succeed(run(command + history)).err()).containsOnlyOnce("has no cluster ID");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "recover kv/ --whole --dry-run --snapshot",
+        "undo --dry-run",
+        "verify --decrypt --max-age 30m"
+      })
+  void oldSnapshotWarnsEvenIfItIsNeverDecrypted(String command) throws IOException {
+    target = empty;
+
+    Result stopped = run(command + " 1.snap" + directory(genuine, old));
+
+    assertThat(stopped.exitCode()).isNotZero();
+    assertThat(stopped.err()).contains(INDEX_DROPS);
+  }
+
+  @Test
+  void restoreComparesTheSealKeyWithoutDecrypting() {
+    target = empty;
+    Map<String, String> withoutSpace = variables();
+    withoutSpace.put("TMPDIR", folder.resolve("missing").toString());
+
+    Result plan =
+        new CommandRunner(withoutSpace)
+            .run("restore", store(Source.BUCKET, genuine, ofStaging), "--new-cluster", "--dry-run");
+
+    assertThat(plan.err()).contains(OTHER_KEY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void undoNamesAnotherClusterBeforeAnUnchangedPath(boolean hasId) throws IOException {
+    Path foreign = hasId ? withOtherId(genuine) : withoutId;
+
+    Result refused =
+        run("undo 0.snap 1.snap --path kv/same --dry-run" + directory(foreign, foreign));
+
+    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("comes from another cluster");
+  }
+
+  @Test
+  void rehearsalWithASpareKeyChecksTheSnapshot() {
+    String option = " --spare-key " + newFile();
+    succeed(run("spare-key " + genuine + option));
+
+    assertThat(succeed(run("verify --decrypt --without-kms " + withoutId + option)).err())
+        .contains("has no cluster ID");
+  }
+
+  @Test
+  void undoOffersNoSnapshotThatItWouldRefuse() throws IOException {
+    assertThat(onTerminal("undo" + directory(old, withoutId)))
+        .containsPattern("Skipping .*1.snap: .*another cluster");
+  }
+
+  @Test
+  void undoLooksForADeletedMountInNoSnapshotThatItWouldRefuse() throws IOException {
+    new BaoSetup(production.admin()).kv("deleted");
+    Path withMount = production.admin().snapshot(newFile());
+    production.admin().delete("sys/mounts/deleted");
+
+    assertThat(run("undo 0.snap --dry-run" + directory(withMount, withoutId)).err())
+        .containsPattern("Can't read .*1.snap, .*another cluster");
+  }
+
+  @Test
+  void pauseIsOfferedOnlyForTheClustersOwnSnapshot() throws IOException {
+    String command = "recover " + BOB + " --snapshot ";
+
+    assertThat(onTerminal(command + genuine)).contains("Plan with a pause?");
+    assertThat(onTerminal(command + withOtherId(genuine)))
+        .contains("1 to create")
+        .doesNotContain("Plan with a pause?");
+  }
+
+  @Test
+  void wholeRefusesUnrelatedKeysBeforeItLooksForThePath() {
+    assertThat(run("recover gone/ --whole --dry-run --snapshot " + ofStaging).err())
+        .contains("The cluster's keys don't decrypt this snapshot");
+  }
+
+  private static Path withOtherId(Path file) throws IOException {
+    return Files.write(
+        newFile(),
+        new CraftedSnapshot(open(file))
+            .with(OpenSnapshot.CLUSTER, Json.of("id", "other", "name", "other"))
+            .archive());
+  }
+
+  /**
+   * Stores the files as hourly snapshots, from {@code 0.snap} on, and returns the option for that
+   * history.
+   */
+  private static String directory(Path... files) throws IOException {
+    Path history = Files.createDirectory(newFile());
+    for (int i = 0; i < files.length; i++) {
+      Instant time = Instant.now().minus(Duration.ofHours(files.length - i));
+      Files.write(history.resolve(i + ".snap"), dated(Files.readAllBytes(files[i]), time));
+    }
+    return " --history " + history;
+  }
+
+  /** Returns what a command prints until it needs an answer. */
+  private String onTerminal(String command) {
+    TestCommandLine cli = TestCommandLine.compact(new CommandRunner(variables()).variables());
+    cli.run(List.of(), command.split(" "));
+    return cli.out() + cli.err();
   }
 
   private static void fill(LocalCluster cluster, String role) {
@@ -347,7 +477,7 @@ final class SnapshotChecksIT {
 
   private Result run(String command) {
     List<String> input =
-        command.startsWith("spare-key") ? production.keys().recoveryKeys() : List.of();
+        command.contains("--spare-key") ? production.keys().recoveryKeys() : List.of();
     return new CommandRunner(variables()).answer(input, command.split(" "));
   }
 
@@ -355,9 +485,9 @@ final class SnapshotChecksIT {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(bucket);
     all.put("PATH", Product.VAULT.program().getParent() + ":" + System.getenv("PATH"));
-    all.put("VAULT_ADDR", production.vaultAddress());
-    all.put("VAULT_CACERT", production.ca().writePem(newFile()).toString());
-    all.put("VAULT_TOKEN", production.keys().rootToken());
+    all.put("VAULT_ADDR", target.vaultAddress());
+    all.put("VAULT_CACERT", target.ca().writePem(newFile()).toString());
+    all.put("VAULT_TOKEN", target.keys().rootToken());
     return all;
   }
 

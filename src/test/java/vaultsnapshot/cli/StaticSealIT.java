@@ -3,7 +3,10 @@ package vaultsnapshot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.ClusterWithKms.succeed;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -12,6 +15,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -22,6 +27,8 @@ import vaultsnapshot.support.servers.Product;
 /** Clusters whose static key was rotated. */
 final class StaticSealIT {
   private static final Map<String, String> SECRET = Map.of("password", "survives");
+
+  private static final String ENTITY = "identity/entity/name/alice";
 
   @TempDir private static Path folder;
 
@@ -38,17 +45,20 @@ final class StaticSealIT {
   private static Result pauseAfterOneRotation;
   private static Result undoAfterTwoRotations;
   private static Result restoreAfterOneRotation;
+  private static String pauseChosenAtThePrompt;
+  private static String searchForAnUnchangedRole;
   private static String withNewRootKey;
 
   private final CommandRunner withoutCluster = new CommandRunner(Map.of());
 
   @BeforeAll
-  static void rotateKeys() {
+  static void rotateKeys() throws IOException {
     try (LocalCluster cluster = LocalCluster.startWithoutRecoveryKeys("first")) {
       new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
       rotate(cluster, "second");
       cluster.leader();
       new BaoSetup(cluster.admin()).enableAuth("userpass", "lost");
+      cluster.admin().post(ENTITY);
       rotated = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
       diffAfterOneRotation = diff(cluster, rotated, "first", "second");
       cluster.admin().delete("sys/auth/lost");
@@ -64,6 +74,9 @@ final class StaticSealIT {
       restoreAfterOneRotation =
           new CommandRunner(variables(cluster))
               .answer(keys("first", "second"), "restore", rotated, "--decrypt", "--dry-run");
+      cluster.admin().delete(ENTITY);
+      pauseChosenAtThePrompt = recoverWithYes(cluster, ENTITY, "--snapshot=" + rotated);
+      searchForAnUnchangedRole = searchForAnUnchangedRole(cluster);
       rotate(cluster, "third");
       diffAfterTwoRotations = diff(cluster, rotated, "first", "third", "second");
       undoAfterTwoRotations =
@@ -132,6 +145,35 @@ final class StaticSealIT {
   }
 
   @Test
+  void secondKeyIsTrustedOnceAPauseIsChosen() {
+    assertThat(pauseChosenAtThePrompt)
+        .containsSubsequence("Plan with a pause?", "Downtime")
+        .doesNotContain("two different keys");
+  }
+
+  @Test
+  void secondKeyIsTrustedInSnapshotsThatASearchPassesOver() {
+    assertThat(searchForAnUnchangedRole)
+        .contains("Searched 1 older snapshot")
+        .doesNotContain("two different keys");
+  }
+
+  /** A target with the first key gets the snapshot unchanged, and any other gets it rewritten. */
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "other"})
+  void restoreWarnsOfTwoKeysBeforeItsFirstQuestion(String targetKey) {
+    try (LocalCluster target = LocalCluster.start(Product.OPENBAO, 1, targetKey)) {
+      TestCommandLine cli = TestCommandLine.onTerminal(variables(target));
+      List<String> warningsAtQuestion = new ArrayList<>();
+      cli.when("Is that cluster still running?", () -> warningsAtQuestion.add(cli.err()));
+
+      cli.run(keys("first", "second", targetKey), "restore", rotated, "--decrypt", "--dry-run");
+
+      assertThat(warningsAtQuestion).as(cli::err).first().asString().contains("two different keys");
+    }
+  }
+
+  @Test
   void copyNamesTheWayOut() {
     try (LocalCluster copy = LocalCluster.start(Product.OPENBAO, 1, "copy")) {
       CommandRunner cli = new CommandRunner(variables(copy));
@@ -180,6 +222,29 @@ final class StaticSealIT {
 
     assertThat(unchecked.out()).contains("+ kv/");
     assertThat(unchecked.err()).contains("Use the snapshot only if");
+  }
+
+  private static String searchForAnUnchangedRole(LocalCluster cluster) throws IOException {
+    String role = "auth/token/roles/ci";
+    Path history = Files.createDirectory(folder.resolve("history"));
+    for (String name : List.of("0.snap", "1.snap")) {
+      cluster.admin().post(role);
+      cluster.admin().snapshot(history.resolve(name));
+    }
+    return recoverWithYes(cluster, role, "--history=" + history);
+  }
+
+  /**
+   * Enters both keys on a terminal, answers the first question with yes, and returns the output.
+   */
+  private static String recoverWithYes(LocalCluster cluster, String path, String option) {
+    TestCommandLine cli = TestCommandLine.onTerminal(variables(cluster));
+    cli.run(
+        List.of(LocalNode.sealKey("first"), LocalNode.sealKey("second"), "y"),
+        "recover",
+        path,
+        option);
+    return cli.out() + cli.err();
   }
 
   private static Result diff(LocalCluster cluster, String snapshot, String... keyIds) {

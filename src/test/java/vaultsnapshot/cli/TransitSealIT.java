@@ -82,6 +82,10 @@ final class TransitSealIT {
         .contains("Forgery\": true");
     assertThat(succeed(cli(old, all, "old,new").run("verify", "--decrypt", "--json")).out())
         .contains("Forgery\": false");
+    assertThat(
+            succeed(cli(target, all, "old,new").run("restore", "newest", "--copy", "--dry-run"))
+                .err())
+        .contains("couldn't be compared");
   }
 
   @Test

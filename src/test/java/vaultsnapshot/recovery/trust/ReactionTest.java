@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.recovery.trust.ManualTable.lineWith;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -17,15 +17,9 @@ import picocli.CommandLine;
 import vaultsnapshot.cli.HelpTest;
 import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.recovery.snapshot.Provenance;
-import vaultsnapshot.support.servers.InstalledTools;
 
-/**
- * Compares the table with the manual's. {@code SnapshotChecksIT} compares it with real commands.
- */
+/** Compares the table with the manual's. {@code ReactionIT} compares it with real commands. */
 final class ReactionTest {
-  private static final List<Use> COLUMNS =
-      List.of(Use.READ, Use.VERIFY, Use.RECOVER, Use.RECOVER_WHOLE, Use.UNDO, Use.RESTORE);
-  private static final String PAGE = "docs/reference/snapshot-checks.md";
 
   @TestFactory
   Stream<DynamicTest> eachCellIsInTheManualAndHasItsText() {
@@ -37,18 +31,14 @@ final class ReactionTest {
   }
 
   private static void assertCell(Use use, Result result) throws IOException {
-    Optional<String> row = lineWith("<!-- " + result + " -->");
+    Optional<String> cell = ManualTable.cell(use, result);
     assertThat(
-            row.isPresent() || result.status() == Result.Status.PASSED || result == Result.NOT_RUN)
-        .as("%s needs a row with <!-- %s -->", PAGE, result)
+            cell.isPresent() || result.status() == Result.Status.PASSED || result == Result.NOT_RUN)
+        .as("%s needs a row with <!-- %s -->", ManualTable.PAGE, result)
         .isTrue();
     Reaction reaction = Reaction.of(use, result);
-    String promised =
-        row.map(cells ->
-                cells.split("\\|", -1)[COLUMNS.indexOf(use) + 2].replaceAll("[¹²]", "").strip())
-            .orElse("accept");
 
-    assertThat(wordsFor(reaction)).isEqualTo(promised);
+    assertThat(wordsFor(reaction)).isEqualTo(cell.orElse("accept"));
     if (reaction.showsWarning()) {
       assertThat(result.hasWarning()).as("%s needs a warning", result).isTrue();
     }
@@ -96,11 +86,5 @@ final class ReactionTest {
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .map(CommandLine::getCommandName)
                 .toList());
-  }
-
-  private static Optional<String> lineWith(String text) throws IOException {
-    return Files.readAllLines(InstalledTools.projectFolder().resolve(PAGE)).stream()
-        .filter(line -> line.contains(text))
-        .findFirst();
   }
 }

@@ -1,0 +1,29 @@
+package vaultsnapshot.recovery.trust;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.support.servers.InstalledTools;
+
+/** Reads the manual's table of checks. */
+final class ManualTable {
+  static final String PAGE = "docs/reference/snapshot-checks.md";
+
+  private static final List<Use> COLUMNS =
+      List.of(Use.READ, Use.VERIFY, Use.RECOVER, Use.RECOVER_WHOLE, Use.UNDO, Use.RESTORE);
+
+  private ManualTable() {}
+
+  /** Returns a cell without its footnote, or nothing if the result has no row. */
+  static Optional<String> cell(Use use, Result result) throws IOException {
+    return lineWith("<!-- " + result + " -->")
+        .map(row -> row.split("\\|", -1)[COLUMNS.indexOf(use) + 2].replaceAll("[¹²]", "").strip());
+  }
+
+  static Optional<String> lineWith(String text) throws IOException {
+    return Files.readAllLines(InstalledTools.projectFolder().resolve(PAGE)).stream()
+        .filter(line -> line.contains(text))
+        .findFirst();
+  }
+}
