@@ -455,4 +455,79 @@ final class PlanRunnerTest {
         .hasMessage("No leader.");
     assertThat(lines(runner.result())).containsExactly("kv/a UNTOUCHED", "user STATE_UNKNOWN");
   }
+
+  @Test
+  void itemIsPartlyWrittenIfItsStepAfterThePauseFails() throws Exception {
+    RunResult result =
+        runner(WriteStep.pause(change("user")), step(DATA, "user", Fault.REJECTED))
+            .run(onSent -> {
+              onSent.run();
+              return RunResult.of(RunResult.Status.COMPLETE);
+            });
+
+    assertThat(lines(result)).containsExactly("user ERROR PARTLY_WRITTEN");
+  }
+
+  @Test
+  void deferredWritesKeepTheirOrderAndPrecedeGrants() throws Exception {
+    run(
+        step(ROLES, "role").granting(ADMIN_HOLDERS),
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS),
+        step(SYSTEM, "quota").denied(),
+        step(DATA, "pki/role").denied(),
+        step(Phase.CHECK, "check").denied(),
+        step(REVOKE, "intruder"));
+
+    assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
+  }
+
+  @Test
+  void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
+    run(
+        step(Phase.OWN_GROUPS, "admins").granting(ADMIN_HOLDERS),
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS).denied());
+
+    assertThat(sent).containsExactly("admin", "admins");
+  }
+
+  /** An operator whose entity has these policies, and who may not write data yet. */
+  private record Ann(Set<String> policies) implements OperatorRights {
+    @Override
+    public List<WriteStep> markDenied(List<WriteStep> steps) {
+      return steps.stream().map(step -> step.phase() == DATA ? step.denied() : step).toList();
+    }
+
+    @Override
+    public PolicySources sources() {
+      return new PolicySources(List.of("default"), "ann", Map.of("ann", policies), Map.of());
+    }
+  }
+
+  @Test
+  void planThatWouldLockTheOperatorOutHalfwayIsBlocked() throws Exception {
+    WritePlan plan =
+        plan(
+            step(REVOKE, "ann")
+                .lockingOutIf(true, ADMIN_RIGHTS)
+                .withOwnChanges(
+                    List.of(new OwnChange("ann", OwnChange.Kind.LOSES_POLICY, "admin"))),
+            step(POLICIES, "admin").granting(ADMIN_RIGHTS));
+
+    assertThat(plan.fittedTo(new Ann(Set.of("admin"))).plan().isBlocked()).isTrue();
+    assertThat(plan.fittedTo(new Ann(Set.of("admin", "ops"))).plan().isBlocked()).isFalse();
+  }
+
+  @Test
+  void deniedWriteWaitsForThePolicyThatTheOperatorRegains() throws Exception {
+    WritePlan plan =
+        plan(
+            step(DATA, "kv/a"),
+            step(Phase.OWN_GROUPS, "ann")
+                .withOwnChanges(
+                    List.of(new OwnChange("ann", OwnChange.Kind.GAINS_POLICY, "admin"))));
+
+    assertThat(plan.fittedTo(new Ann(Set.of())).steps())
+        .extracting(WriteStep::phase)
+        .containsExactly(Phase.OWN_GROUPS, Phase.DEFERRED_DATA);
+  }
 }

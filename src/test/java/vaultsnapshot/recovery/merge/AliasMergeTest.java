@@ -33,6 +33,7 @@ final class AliasMergeTest {
           # The alias was repaired by hand.
           entity A ann x=ann   | entity A ann         | entity A ann y=ann   | ''
           entity A ann x=ann   | entity A ann x=bob   | entity A ann y=ann   | ''
+          entity A ann x=ann   | entity A ann x=bob   | entity A ann y=ann; entity B bob x=bob | ''
           """)
   void eachAliasCountsAlone(String from, String to, String now, String result) {
     assertThat(undo(states("login M m/", from, to, now))).isEqualTo(result);

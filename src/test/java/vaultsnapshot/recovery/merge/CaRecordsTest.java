@@ -64,4 +64,15 @@ final class CaRecordsTest {
 
     assertThat(String.join(" ", changed)).isEqualTo(chains);
   }
+
+  @ParameterizedTest
+  @CsvSource({"a, true", "b, false"})
+  void externalKeyIsKnownByItsPublicKey(String publicKey, boolean isSame) {
+    ClusterState state =
+        SampleState.of(
+            "key K private_key= public_key=a; key L private_key= public_key=" + publicKey);
+    List<StoredItem> keys = List.copyOf(state.items().values());
+
+    assertThat(CaRecords.haveSameMaterial(keys.getFirst(), keys.getLast())).isEqualTo(isSame);
+  }
 }

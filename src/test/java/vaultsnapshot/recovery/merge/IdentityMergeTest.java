@@ -6,6 +6,7 @@ import static vaultsnapshot.recovery.merge.SampleMerge.recover;
 import static vaultsnapshot.recovery.merge.SampleMerge.states;
 import static vaultsnapshot.recovery.merge.SampleMerge.undo;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -116,5 +117,28 @@ final class IdentityMergeTest {
   void recoverChangesWhatExistsOnlyIfItOverwrites(
       String snapshot, String now, String options, String result) {
     assertThat(describe(recover(snapshot, now, options).merge())).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # now                        | result
+          entity A ann mfa:m:2         | A ann old-mfa:m
+          entity A ann mfa:m:3         | KEPT_CREDENTIALS entity/ann (MFA secret)
+          entity A ann mfa:m:2 mfa:n:3 | KEPT_CREDENTIALS entity/ann (MFA secret)
+          entity A ann                 | KEPT_CREDENTIALS entity/ann (MFA secret)
+          """)
+  void revertKeepsMfaSecretsThatChangedAfterTheRun(String now, String result) {
+    ThreeStates states = states("entity A ann mfa:m:1", "entity A ann mfa:m:2", now);
+
+    assertThat(SampleMerge.revert(states, "old-credentials:entity/ann")).isEqualTo(result);
+  }
+
+  @Test
+  void entityThatWasRenamedToADeletedOneIsNotRemoved() {
+    assertThat(undo(states("entity A ann; entity B bob", "entity B ann", "entity B ann +later")))
+        .isEqualTo("A ann; B bob +later");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.recovery.merge.SampleMerge.states;
 import static vaultsnapshot.recovery.merge.SampleMerge.undo;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -237,5 +238,50 @@ final class ItemMergeTest {
             "=");
 
     assertThat(SampleMerge.revert(states, "")).startsWith(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from          | to              | result
+          {"1":{}}        | {"1":{},"2":{}} | LIFTS_REVOCATION auth/c/crls/l
+          {"1":{},"2":{}} | {"1":{}}        | write auth/c/crls/l
+          """)
+  void revokedCertificateCannotLogInAgain(String from, String to, String result) {
+    String list = "item C crls/l serials=";
+
+    assertThat(undo(states("login C c/ type:cert", list + from, list + to, "=")))
+        .startsWith(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # now        | options  | result
+          =            | path:p/  | UNKNOWN_RECORD p/r
+          =            | path:p/r | write p/r data=.+
+          item P r a=1 | path:p/  | ''
+          """)
+  void unknownRecordIsWrittenOnlyIfItIsNamed(String now, String options, String result) {
+    assertThat(
+            undo(states("engine P p/ type:custom", "item P r a=1", "item P r a=2", now), options))
+        .matches(result);
+  }
+
+  @Test
+  void laterBindingGetsNoOldPolicies() {
+    String user = "item U user/ann ";
+    ThreeStates states =
+        states(
+            "login U u/",
+            user + "token_policies=admin token_bound_cidrs=office",
+            user + "token_policies=web token_bound_cidrs=office",
+            user + "token_policies=web token_bound_cidrs=anywhere");
+
+    assertThat(undo(states)).isEqualTo("BOUND_TO_SETTINGS auth/u/users/ann (token_bound_cidrs)");
   }
 }

@@ -6,6 +6,8 @@ import static vaultsnapshot.recovery.merge.SampleMerge.recover;
 import static vaultsnapshot.recovery.merge.SampleMerge.states;
 import static vaultsnapshot.recovery.merge.SampleMerge.undo;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -140,5 +142,13 @@ final class MembershipMergeTest {
 
     assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
     assertThat(undo(states)).doesNotContain("KEPT");
+  }
+
+  @Test
+  void subgroupsAreTheNestedMembers() {
+    List<Membership> links =
+        List.of(new Membership("G", "H", true), new Membership("G", "A", false));
+
+    assertThat(Membership.subgroupsIn(links)).containsExactly("H");
   }
 }

@@ -88,4 +88,18 @@ final class MountMergeTest {
       String from, String to, String now, String options, String result) {
     assertThat(undo(states(from, to, now), options)).isEqualTo(result);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # successor              | later                 | result
+          engine B a/              | edited:a/s            | NEW_KV_MOUNT_EDITED a/ (a/s)
+          engine B a/ type:transit | edited:a/keys/k       | NEW_MOUNT_EDITED a/ (a/keys/k)
+          engine B a/              | edited:a/config empty | enable a/ replacing B
+          """)
+  void successorWithLaterWorkStays(String successor, String later, String result) {
+    assertThat(undo(states("engine A a/", successor, successor + " " + later))).isEqualTo(result);
+  }
 }

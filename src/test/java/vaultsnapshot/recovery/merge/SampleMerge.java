@@ -189,6 +189,9 @@ public final class SampleMerge {
           .map(JsonElement::getAsString)
           .collect(joining("+"));
     }
+    if (value.isJsonObject()) {
+      return value.toString();
+    }
     return value.isJsonNull() ? "" : value.getAsString();
   }
 

@@ -31,9 +31,9 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
  *
  * <pre>
  * namespace NAME FIELDS
- * engine UUID PATH [empty] [type:TYPE] [in:NAMESPACE] FIELDS
+ * engine UUID PATH [empty] [edited:PATH] [type:TYPE] [in:NAMESPACE] FIELDS
  * login UUID PATH [type:TYPE]
- * secret UUID NAME VALUE [version:NUMBER] [ends] [destroyed:NUMBER] FIELDS
+ * secret UUID NAME VALUE [version:NUMBER] [ends[:SECOND]] [destroyed:NUMBER] FIELDS
  * kv-config UUID MAX_VERSIONS
  * item UUID RECORD FIELDS
  * policy NAME TEXT
@@ -49,7 +49,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
  * </pre>
  *
  * <ul>
- *   <li>FIELDS are pairs such as {@code token_ttl=1}. Lists have plus signs.
+ *   <li>FIELDS are pairs such as {@code token_ttl=1}. Lists have plus signs, and maps are JSON.
  *   <li>COMMON is {@code [+POLICY] [#METADATA] [ALIAS_ID=[LOGIN_UUID/]NAME[#METADATA]] [local]}. An
  *       alias belongs to AppRole unless it names an auth method. A group with one is external.
  *   <li>A dash stands for a deleted VALUE, and for a quota without a PATH.
@@ -99,7 +99,7 @@ final class SampleState {
       if (name.endsWith("policies") || name.equals("ca_chain")) {
         List<String> list = Stream.of(value.split("\\+")).filter(each -> !each.isEmpty()).toList();
         fields.asMap().putAll(Json.of(name, list).asMap());
-      } else if (value.matches("\\d+|true|false") && !name.startsWith("options.")) {
+      } else if (value.matches("\\d+|true|false|\\{.*}") && !name.startsWith("options.")) {
         fields.add(name, JsonParser.parseString(value));
       } else {
         fields.addProperty(name, value);
@@ -174,7 +174,11 @@ final class SampleState {
     String folder = folderOf(namespace) + mount.folder();
     engines.put(
         uuid,
-        new MountState(new NamespacedMount(namespace, mount), folder, words.contains("empty")));
+        new MountState(
+            new NamespacedMount(namespace, mount),
+            folder,
+            words.contains("empty"),
+            marked(words, "edited:").stream().map(FullPath::new).toList()));
   }
 
   private static SecretState secret(List<String> words, JsonObject settings) {
@@ -187,7 +191,10 @@ final class SampleState {
         settings,
         Long.parseLong(version),
         "time of " + version,
-        Optional.of(Instant.ofEpochSecond(words.hashCode())).filter(_ -> words.contains("ends")),
+        option(words, "ends:")
+            .map(Integer::valueOf)
+            .or(() -> Optional.of(words.hashCode()).filter(_ -> words.contains("ends")))
+            .map(Instant::ofEpochSecond),
         marked(words, "destroyed:"),
         0);
   }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.recovery.merge.SampleMerge.states;
 import static vaultsnapshot.recovery.merge.SampleMerge.undo;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.WriteTimes;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class SecretMergeTest {
@@ -142,5 +147,92 @@ final class SecretMergeTest {
             "");
 
     assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # to                                      | result
+          secret A s - version:1 ends:9             | EXPIRED a/s
+          secret A s - version:1 ends:5             | write a/s 1
+          secret A s - version:1 ends:9 destroyed:1 | write a/s 1
+          secret A s 1 version:1 ends:9             | ''
+          """)
+  void valueThatExpiredOnScheduleStaysDeleted(String to, String result) {
+    assertThat(undo(states("engine A a/", "secret A s 1 version:1 ends:9", to, "=")))
+        .isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # now                         | result
+          secret A s - version:2 ends:9 | write a/s 1
+          secret A s - version:2 ends:5 | EDITED_LATER a/s (value)
+          """)
+  void deletionOfARunsVersionIsLaterWorkButItsExpiryIsNot(String now, String result) {
+    ThreeStates states =
+        states("engine A a/", "secret A s 1 version:1", "secret A s 2 version:2 ends:9", now);
+
+    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
+    assertThat(undo(states)).isEqualTo("EDITED_LATER a/s (value)");
+  }
+
+  @Test
+  void revivedSecretKeepsItsLaterMetadata() {
+    ThreeStates states =
+        states(
+            "engine A a/",
+            "secret A s - max_versions=1",
+            "secret A s 1 max_versions=2",
+            "secret A s 1 max_versions=3");
+
+    assertThat(SampleMerge.revert(states, ""))
+        .isEqualTo("METADATA_EDITED_AFTER_RUN a/s (max_versions)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # to                                              | is from a destroyed version
+          secret A s 2 version:2 destroyed:1                | true
+          secret A s 2 version:2                            | false
+          secret A s 1 version:2 destroyed:1 max_versions=2 | false
+          """)
+  void writeSaysWhetherItRevivesADestroyedValue(String to, boolean isDestroyed) {
+    Merge merge =
+        Merge.of(
+            states("engine A a/", "secret A s 1 version:1", to, "="), SampleMerge.selection(""));
+
+    assertThat(((Revert.KvSecret) merge.wanted().getFirst()).isFromDestroyedVersion())
+        .isEqualTo(isDestroyed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # to         | now          | outside | result
+          secret A s 2 | secret A s 3 | true    | EDITED_OUTSIDE a/s (1970-01-01T00:00:00Z)
+          secret A s 2 | secret A s 3 | false   | EDITED_LATER a/s (value)
+          secret A s - | secret A s 3 | true    | EDITED_LATER a/s (value)
+          secret A s 2 | secret A s - | true    | EDITED_LATER a/s (value)
+          """)
+  void onlyAnEditOutsideTheTimeWindowIsNoConflict(
+      String to, String now, boolean isOutside, String result) {
+    ThreeStates states = states("engine A a/", "secret A s 1", to, now);
+    Map<FullPath, WriteTimes> times =
+        Map.of(new FullPath("a/s"), new WriteTimes(List.of(Instant.EPOCH), isOutside));
+
+    Merge merge = Merge.of(states, SampleMerge.selection("")).omittingEditsOutside(states, times);
+
+    assertThat(SampleMerge.describe(merge)).isEqualTo(result);
   }
 }

@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -403,5 +404,93 @@ final class SavedPlanCheckTest {
   @Test
   void keyMayBecomeOverdueDuringTheReview() throws Exception {
     assertThat(covers(update("key"), update("key", SideEffect.OVERDUE_KEY.note()))).isTrue();
+  }
+
+  private static PlannedChange replace(FieldDiff... comparison) {
+    return change(Action.REPLACE, "group", 1).replacing(Optional.of(List.of(comparison)));
+  }
+
+  private static FieldDiff removing(String field, String... elements) {
+    return new FieldDiff.Members(field, List.of(elements), List.of());
+  }
+
+  @Test
+  void replacementRemovesOnlyWhatIsListed() throws Exception {
+    PlannedChange saved = replace(removing("members", "ann", "bob"), LIFETIME);
+
+    assertThat(covers(saved, replace(removing("members", "ann"), LIFETIME))).isTrue();
+    assertThat(covers(saved, replace(removing("members", "eve")))).isFalse();
+    assertThat(covers(saved, replace(removing("aliases", "ann")))).isFalse();
+  }
+
+  @Test
+  void fileWithoutAComparisonApprovesNoRemovedLink() throws Exception {
+    PlannedChange saved = change(Action.REPLACE, "group", 1);
+
+    assertThat(covers(saved, replace(removing("members", "ann")))).isFalse();
+    assertThat(covers(saved, replace(removing("members"), removing("policies", "web"), LIFETIME)))
+        .isTrue();
+  }
+
+  @Test
+  void outdatedChangeNamesItsUnreviewedNotes() throws Exception {
+    Note listed = SideEffect.EVICTS_VERSIONS.note(1);
+    Note loss = SideEffect.LOSES_VALUE.note();
+    Plan fresh = plan(update("a", listed, loss));
+
+    assertThat(check(plan(update("a", listed))).findOutdated(fresh, coverage, fresh))
+        .flatExtracting(Skip::reasons)
+        .containsExactly(Problem.CHANGED_SINCE_SAVED.note(), loss);
+  }
+
+  /** A run whose changes are independent. */
+  private record SampleRun(Plan plan, ComparedPaths coverage) implements Replannable<SampleRun> {
+    @Override
+    public SampleRun withholding(PathsLeftOut paths) {
+      List<PlannedChange> rest =
+          plan.changes().stream().filter(each -> !paths.contains(each.path())).toList();
+      return new SampleRun(Plan.of(rest, List.of(), List.of(), 0), coverage);
+    }
+  }
+
+  @Test
+  void savedConflictIsNeitherWrittenNorForgotten() throws Exception {
+    Plan saved =
+        skipping(
+            "conflict", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note(), update("listed"));
+    Plan fresh = plan(update("listed"), update("conflict"), update("new"));
+
+    LimitedRun<SampleRun> limited = LimitedRun.of(new SampleRun(fresh, coverage), check(saved));
+
+    assertThat(limited.run().plan()).isEqualTo(plan(update("listed")));
+    assertThat(limited.outdated()).isEmpty();
+    assertThat(limited.unlisted()).containsExactly(new FullPath("new"));
+    assertThat(limited.unresolved())
+        .containsExactly(
+            new Skip(
+                new FullPath("conflict"), Category.CONFLICT, Problem.NOT_IN_SAVED_PLAN.note()));
+  }
+
+  @Test
+  void conflictThatWasRepairedByHandIsResolved() throws Exception {
+    Plan saved = skipping("a", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note());
+
+    assertThat(LimitedRun.of(new SampleRun(plan(), coverage), check(saved)).unresolved()).isEmpty();
+  }
+
+  @Test
+  void macCoversTheStateAndTheContentsOfAMountThatMovesAside() {
+    PlannedChange reviewed = update("kv/").movingAside(Optional.of(new MountHash("a", "b")));
+    PlannedChange edited = update("kv/").movingAside(Optional.of(new MountHash("c", "d")));
+
+    assertThat(MACS.matches(reviewed, MACS.ofChange(reviewed))).isTrue();
+    assertThat(MACS.matches(edited, MACS.ofChange(reviewed))).isFalse();
+    assertThat(MACS.matches(change(Action.UPDATE, "a", 2), MACS.ofChange(update("a")))).isFalse();
+  }
+
+  @Test
+  void macOfVersion04CoversTheExclusions() {
+    assertThat(MACS.ofExclusionsWithoutBindings(Set.of(KV)))
+        .isNotEqualTo(MACS.ofExclusionsWithoutBindings(Set.of()));
   }
 }

@@ -1,0 +1,172 @@
+package vaultsnapshot.recovery.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.SampleResponse;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseWriter;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** Checks what a run reports about one item, which it reads from a standby that lags a second. */
+final class StepWriterTest {
+  private static final FullPath PATH = new FullPath("kv/a");
+  private static final FullPath OTHER = new FullPath("kv/b");
+  private static final List<PlannedChange> CHANGES =
+      List.of(Difference.MISSING.asChange(PATH, Optional.empty(), false));
+
+  private Instant now = Instant.EPOCH;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # responses       | item afterwards | reasons                                | possibly written
+          ACCEPTED          | wanted          | ''                                     | true
+          ACCEPTED          | old             | ERROR STATE_UNKNOWN                    | true
+          ACCEPTED          | other           | ERROR PARTLY_WRITTEN                   | true
+          DENIED            | old             | ERROR UNTOUCHED                        | false
+          ACCEPTED DENIED   | old             | ERROR STATE_UNKNOWN                    | true
+          ACCEPTED DENIED   | other           | ERROR PARTLY_WRITTEN                   | true
+          OUTDATED          | old             | ERROR UNTOUCHED                        | false
+          OUTDATED          | other at once   | ERROR STATE_UNKNOWN WRITTEN_MEANWHILE  | false
+          ACCEPTED OUTDATED | other           | ERROR PARTLY_WRITTEN WRITTEN_MEANWHILE | true
+          STORAGE_ERROR     | wanted          | ''                                     | true
+          STORAGE_ERROR     | old             | ERROR UNTOUCHED                        | true
+          GATEWAY_TIMEOUT   | wanted          | ''                                     | true
+          GATEWAY_TIMEOUT   | old             | ERROR STATE_UNKNOWN MAY_STILL_ARRIVE   | true
+          GATEWAY_REFUSAL   | wanted          | ''                                     | true
+          GATEWAY_REFUSAL   | old             | ERROR UNTOUCHED                        | false
+          GATEWAY_REFUSAL   | other           | ERROR PARTLY_WRITTEN                   | true
+          """)
+  void resultClaimsOnlyWhatResponsesAndReadsProve(
+      String responses, String afterwards, String reasons, boolean possiblyWritten)
+      throws Exception {
+    PlanRunner runner =
+        run(writer ->
+            assertThat(writer.attempt(PATH, item(responses, afterwards)))
+                .isEqualTo(reasons.isEmpty()));
+
+    assertThat(reasons(runner)).isEqualTo(reasons);
+    assertThat(runner.possiblyWritten().contains(PATH)).isEqualTo(possiblyWritten);
+    assertThat(runner.hasSentWrites()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writeOfSomeoneElseIsNotTheRunsToRevert(boolean isAsWanted) throws Exception {
+    Probe probe = () -> isAsWanted ? Probe.DONE : Probe.CHANGED;
+
+    PlanRunner runner = run(writer -> assertThat(writer.attempt(probe)).isEqualTo(isAsWanted));
+
+    assertThat(runner.hasSentWrites()).isFalse();
+    assertThat(runner.possiblyWritten()).isEmpty();
+  }
+
+  @Test
+  void failureHasTheErrorOfVault() throws Exception {
+    PlanRunner runner = run(writer -> writer.attempt(item("DENIED", "old")));
+
+    assertThat(runner.result().remaining().getFirst().reasons().getFirst().text(0))
+        .contains("permission denied")
+        .doesNotContain("lost its leader");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ACCEPTED DENIED, true", "ACCEPTED OUTDATED, false"})
+  void remedyNeverDeletesTheWriteOfSomeoneElse(String responses, boolean isShown) throws Exception {
+    PlanRunner runner =
+        run(writer -> {
+          writer.ifUnfinished(PATH, Problem.DELETE_AND_RETRY.note());
+          writer.attempt(item(responses, "other"));
+        });
+
+    assertThat(reasons(runner).contains("DELETE_AND_RETRY")).isEqualTo(isShown);
+  }
+
+  @Test
+  void withdrawnRemedyIsNotShown() throws Exception {
+    PlanRunner runner =
+        run(writer -> {
+          writer.ifUnfinished(PATH, Problem.DELETE_AND_RETRY.note());
+          writer.withdrawRemedy(PATH);
+        });
+
+    assertThat(reasons(runner)).isEqualTo("ERROR UNTOUCHED");
+  }
+
+  @Test
+  void writtenItemNamesWhatItLacks() throws Exception {
+    PlanRunner runner =
+        run(writer -> {
+          writer.attempt(item("ACCEPTED", "wanted"));
+          writer.omitted(PATH, List.of(Omission.MFA_SECRETS.note()));
+        });
+
+    assertThat(reasons(runner)).isEqualTo("MFA_SECRETS");
+  }
+
+  @Test
+  void stepIncludesOnlyItsOwnPaths() throws Exception {
+    run(writer ->
+        assertThat(Stream.of(PATH, OTHER).filter(writer::includes)).containsExactly(PATH));
+  }
+
+  @Test
+  void prerequisiteWithoutAFailureBlocksNothing() throws Exception {
+    run(writer -> assertThat(writer.isBlockedBy(OTHER)).isFalse());
+  }
+
+  private Probe item(String responses, String afterwards) {
+    AtomicBoolean isSent = new AtomicBoolean();
+    Probe.Reading old =
+        new Probe.Pending(() -> {
+          isSent.set(true);
+          for (String response : responses.split(" ", -1)) {
+            SampleResponse.valueOf(response).receive();
+          }
+        });
+    Probe.Reading after =
+        switch (afterwards) {
+          case "wanted" -> Probe.DONE;
+          case "old" -> old;
+          default -> Probe.CHANGED;
+        };
+    Instant visible = now.plusSeconds(afterwards.endsWith("at once") ? 0 : 1);
+    return () -> isSent.get() && !now.isBefore(visible) ? after : old;
+  }
+
+  private PlanRunner run(Receiver<StepWriter> body) throws Exception {
+    List<WriteStep> steps = List.of(new WriteStep(Phase.DATA, "", CHANGES, body));
+    PlanRunner runner =
+        new PlanRunner(
+            new WritePlan(steps, PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}),
+            new Polling(() -> now, time -> now = now.plus(time)),
+            _ -> {});
+    runner.run(PauseWriter.NONE);
+    return runner;
+  }
+
+  private static String reasons(PlanRunner runner) {
+    return runner.result().remaining().stream()
+        .flatMap(skip -> skip.reasons().stream())
+        .map(note -> note.code().name())
+        .collect(Collectors.joining(" "));
+  }
+}

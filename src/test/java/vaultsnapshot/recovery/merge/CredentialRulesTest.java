@@ -1,0 +1,134 @@
+package vaultsnapshot.recovery.merge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.recovery.merge.SampleMerge.revert;
+import static vaultsnapshot.recovery.merge.SampleMerge.states;
+import static vaultsnapshot.recovery.merge.SampleMerge.undo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/** {@link SampleState} and {@link SampleMerge} explain the tables. */
+final class CredentialRulesTest {
+  private static final String OLD_CREDENTIALS = "old-credentials:auth/";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # now                      | options               | result
+          hmac_key=two role_id=run   | old-credentials:auth/ | write auth/approle/role/r
+          hmac_key=two role_id=run   | ''                    | KEPT_CREDENTIALS auth/approle/role/r
+          hmac_key=two role_id=later | old-credentials:auth/ | KEPT_CREDENTIALS auth/approle/role/r
+          """)
+  void roleOfARunGivesWayOnlyOnRequestAndWithoutLaterCredentials(
+      String now, String options, String result) {
+    String role = "item approle role/r ";
+    ThreeStates states =
+        states(role + "hmac_key=one role_id=old", role + "hmac_key=two role_id=run", role + now);
+
+    assertThat(revert(states, options)).startsWith(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # is a run | ends now | result
+          false      | true     | write pki/key/a name=a private_key=old with old credentials
+          true       | false    | write pki/key/a name=a private_key=old with old credentials
+          true       | true     | KEPT_CREDENTIALS pki/key/a (key material)
+          """)
+  void keyStaysIfItCouldBeFromAfterTheRun(boolean isRun, boolean endsNow, String result) {
+    ClusterState old = SampleState.of("key K name=a private_key=old");
+    ClusterState now = SampleState.of("key L name=a private_key=new");
+
+    assertThat(undo(new ThreeStates(old, now, now, UndoMode.of(isRun, endsNow)))).isEqualTo(result);
+  }
+
+  @Test
+  void oldPasswordDoesNotReplaceALaterAccount() {
+    ThreeStates states =
+        states(
+            "login L l/ type:ldap",
+            "item L config url=old bindpass=old",
+            "item L config url=old bindpass=run",
+            "item L config url=later bindpass=run");
+
+    assertThat(revert(states, OLD_CREDENTIALS)).startsWith("KEPT_CREDENTIALS");
+  }
+
+  @Test
+  void revertReportsTheSigningKeysThatItKeeps() {
+    String key = "item identity oidc_tokens/named_keys/k signing_key=";
+    ThreeStates states = states(key + "{key_id:old}", key + "{key_id:run}", "=");
+
+    assertThat(revert(states, ""))
+        .isEqualTo("KEPT_SIGNING_KEYS_AFTER_RUN identity/oidc/key/k (keys)");
+    assertThat(undo(states)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INCIDENT", "RUN"})
+  void secretIdThatWasRevokedLaterStaysRevoked(UndoMode mode) throws IOException {
+    ThreeStates states =
+        new ThreeStates(
+            roleWith("lost kept revoked"), roleWith("kept revoked"), roleWith("kept"), mode);
+
+    Revert.Item write =
+        (Revert.Item) Merge.of(states, SampleMerge.selection(OLD_CREDENTIALS)).wanted().getFirst();
+
+    assertThat(write.wanted().orElseThrow().secretIdKeys(_ -> true))
+        .map(key -> key.substring(key.lastIndexOf('/') + 1))
+        .containsExactlyInAnyOrder("lost", "kept");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # secret IDs now   | result
+          kept revived       | write
+          kept               | write
+          kept revived later | KEPT_CREDENTIALS
+          """)
+  void revertKeepsSecretIdsThatWereIssuedAfterTheRun(String now, String result) throws IOException {
+    ThreeStates states =
+        new ThreeStates(roleWith("lost kept"), roleWith("kept revived"), roleWith(now));
+
+    assertThat(revert(states, OLD_CREDENTIALS)).startsWith(result);
+  }
+
+  /** Returns a state with one role. Only an item that is read from a snapshot has secret IDs. */
+  private static ClusterState roleWith(String secretIds) throws IOException {
+    ClusterState state = SampleState.of("role r one 1");
+    MountState mount = state.mount("approle").orElseThrow();
+    StoredItem role = state.items().values().iterator().next();
+    CraftedSnapshot records =
+        CraftedSnapshot.ofOpenBao()
+            .with("core/auth/approle", mount.mount().entry().description())
+            .with(role.source().key(), role.json());
+    for (String id : SampleState.words(secretIds)) {
+      records.with(role.secretIdFolder().orElseThrow() + id, Json.of("secret_id_accessor", id));
+    }
+    try (OpenSnapshot snapshot = records.open()) {
+      Map<String, StoredItem> items =
+          StoredItem.find(
+              snapshot, new RecordNames(snapshot), List.of(mount.folder()), (_, _) -> true);
+      return new ClusterState(
+          state.mounts(), Map.of(), items, Map.of(), Map.of(), Map.of(), Map.of());
+    }
+  }
+}
