@@ -63,6 +63,8 @@ final class SnapshotOpener implements AutoCloseable {
         throw otherKeys;
       }
     }
+    // Ask now, because withKeysFirst would hold back the answer for the next question.
+    gate().checkSealKey(file.checks(), file.read().seal());
     CheckedSnapshot opened;
     try {
       opened =

@@ -183,6 +183,35 @@ final class ReactionIT {
         .contains("a.snap: It has other keys than the first snapshot");
   }
 
+  @Test
+  void firstAnswerDecidesAboutTheSealKeyOfAWholeMount() {
+    variables.putAll(accessTo(copy));
+
+    assertThat(
+            run(
+                ExitCode.FAILED,
+                "recover kv/ --whole --snapshot " + inBucket(ofCopy, genuine),
+                "n",
+                "y"))
+        .contains("wasn't used");
+  }
+
+  @Test
+  void wholeMountFromTheSourceIsCheckedAfterDecrypting() throws IOException {
+    variables.putAll(accessTo(copy));
+    CopySeal.Aes kms = (CopySeal.Aes) CopySeal.kms();
+    try (OpenSnapshot opened =
+        OpenableSnapshots.sealed(Files.readAllBytes(genuine))
+            .unseal((_, wrapped) -> kms.unwrap().apply(wrapped))) {
+      Path withoutId =
+          Files.write(
+              newFile(), new CraftedSnapshot(opened).without(OpenSnapshot.CLUSTER).archive());
+
+      assertThat(run(ExitCode.SUCCESS, command(Use.RECOVER_WHOLE) + withoutId))
+          .contains("has no cluster ID");
+    }
+  }
+
   /** Only a process can have its own address of S3. */
   @Test
   void deniedWitnessStopsARecovery() {
