@@ -65,4 +65,13 @@ final class RetentionRulesTest {
     Instant time = Instant.parse("2026-" + dayAndHour + ":00:00Z");
     return new ListedSnapshot(new SnapshotName("prod", time, Optional.empty()), time, 1, "", true);
   }
+
+  @Test
+  void shortestPeriodsIncludeTheNewestSnapshots() {
+    List<Stay> stays =
+        Retention.atLeast(List.of(scheduled("03-04T01"), scheduled("03-04T02")), DAYS);
+
+    assertThat(stays).extracting(Stay::isLongTerm).containsExactly(true, false);
+    assertThat(stays.getLast().end()).isEqualTo("2026-03-06T02:00:00Z");
+  }
 }
