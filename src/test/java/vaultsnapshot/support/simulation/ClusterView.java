@@ -176,9 +176,14 @@ public final class ClusterView {
   private void readTransitKey(String engine, String path, String name) {
     JsonObject key = read(path + "keys/" + name);
     JsonObject input = JsonParser.parseString("{'input':'aGk=','key_version':1}").getAsJsonObject();
+    String id = engine + text(api.post(path + "hmac/" + name, input).data(), "hmac");
+    // A revert returns a key to its name, and keeps the copy that the run moved aside.
+    if (things.containsKey(id) && name.contains("-replaced")) {
+      return;
+    }
     add(
         Kind.WITH_ID,
-        engine + text(api.post(path + "hmac/" + name, input).data(), "hmac"),
+        id,
         path + "keys/" + name,
         Map.of(
             "name",
