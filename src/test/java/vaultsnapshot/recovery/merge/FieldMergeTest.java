@@ -206,4 +206,12 @@ final class FieldMergeTest {
     assertThat(APP_ROLE.differing(result.fields(), fields(afterwards))).isEmpty();
     assertThat(String.join(" ", result.boundToSettings())).isEqualTo(settings);
   }
+
+  @Test
+  void policiesThatAreStoredAsTextAreRevertedWhole() {
+    JsonObject old = Json.of("policies", "web");
+    JsonObject now = Json.of("policies", "web,admin");
+
+    assertThat(FieldMerge.of(Fields.ofApi(), old, now, now, false).fields()).isEqualTo(old);
+  }
 }

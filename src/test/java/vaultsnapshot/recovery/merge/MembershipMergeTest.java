@@ -151,4 +151,13 @@ final class MembershipMergeTest {
 
     assertThat(Membership.subgroupsIn(links)).containsExactly("H");
   }
+
+  @Test
+  void entityThatGetsItsOwnNameBackIsNoNamesake() {
+    ThreeStates states =
+        states("entity A ann; entity B bob; group G g @A @B", "entity B ann; group G g @B", "=");
+
+    assertThat(undo(states, "path:group/g path:entity/bob"))
+        .isEqualTo("B bob; LINK_LEFT_OUT group/g (entity/ann)");
+  }
 }

@@ -443,13 +443,18 @@ final class SavedPlanCheckTest {
         .containsExactly(Problem.CHANGED_SINCE_SAVED.note(), loss);
   }
 
-  /** A run whose changes are independent. */
-  private record SampleRun(Plan plan, ComparedPaths coverage) implements Replannable<SampleRun> {
+  /** A run whose changes are independent, and that gains the follow-ups when it is limited. */
+  private record SampleRun(Plan plan, ComparedPaths coverage, List<PlannedChange> followUps)
+      implements Replannable<SampleRun> {
     @Override
     public SampleRun withholding(PathsLeftOut paths) {
       List<PlannedChange> rest =
           plan.changes().stream().filter(each -> !paths.contains(each.path())).toList();
-      return new SampleRun(Plan.of(rest, List.of(), List.of(), 0), coverage);
+      return new SampleRun(
+          Plan.of(
+              Stream.concat(rest.stream(), followUps.stream()).toList(), List.of(), List.of(), 0),
+          coverage,
+          List.of());
     }
   }
 
@@ -460,7 +465,8 @@ final class SavedPlanCheckTest {
             "conflict", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note(), update("listed"));
     Plan fresh = plan(update("listed"), update("conflict"), update("new"));
 
-    LimitedRun<SampleRun> limited = LimitedRun.of(new SampleRun(fresh, coverage), check(saved));
+    LimitedRun<SampleRun> limited =
+        LimitedRun.of(new SampleRun(fresh, coverage, List.of()), check(saved));
 
     assertThat(limited.run().plan()).isEqualTo(plan(update("listed")));
     assertThat(limited.outdated()).isEmpty();
@@ -475,7 +481,8 @@ final class SavedPlanCheckTest {
   void conflictThatWasRepairedByHandIsResolved() throws Exception {
     Plan saved = skipping("a", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note());
 
-    assertThat(LimitedRun.of(new SampleRun(plan(), coverage), check(saved)).unresolved()).isEmpty();
+    assertThat(LimitedRun.of(new SampleRun(plan(), coverage, List.of()), check(saved)).unresolved())
+        .isEmpty();
   }
 
   @Test
@@ -492,5 +499,13 @@ final class SavedPlanCheckTest {
   void macOfVersion04CoversTheExclusions() {
     assertThat(MACS.ofExclusionsWithoutBindings(Set.of(KV)))
         .isNotEqualTo(MACS.ofExclusionsWithoutBindings(Set.of()));
+  }
+
+  @Test
+  void followUpOfAWithheldChangeIsNotReportedAsUnchanged() throws Exception {
+    Plan followUp = plan(update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
+    SampleRun run = new SampleRun(plan(update("pki/issuer/root")), coverage, followUp.changes());
+
+    assertThat(LimitedRun.of(run, check(plan(create("pki/")))).unlisted()).isEmpty();
   }
 }
