@@ -227,9 +227,17 @@ public record Judge(
             !other.isLink() && !now.containsKey(other.id()) && other.path().endsWith(name));
   }
 
+  /** A revert returns the transit key that its run had moved aside. */
+  private boolean hasRenamedKeyInItsPlace(Thing successor) {
+    return successor.path().contains("/keys/")
+        && from.values().stream()
+            .anyMatch(
+                old -> old.path().equals(successor.path()) && isSame(old, after.get(old.id())));
+  }
+
   private boolean hasOnlyMovedAside(Thing present, Thing result) {
     return isQuotaOfEmptySuccessor(present)
-        || (hasOriginalInItsPlace(present)
+        || ((hasOriginalInItsPlace(present) || hasRenamedKeyInItsPlace(present))
             && !hasLaterWorkIn(present.id())
             && String.valueOf(valueOf(result, "name")).contains("-replaced")
             && fieldsOf(present, result)
