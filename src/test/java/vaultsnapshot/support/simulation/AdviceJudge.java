@@ -261,6 +261,9 @@ public record AdviceJudge(
           && quotaPaths.getOrDefault(path, "").equals(advice.item())
           && !advice.item().isEmpty();
     }
+    if (path.startsWith("identity/entity/")) {
+      return onlyReturnsAliases(second, path, advice.item());
+    }
     List<String> names =
         Stream.concat(Stream.of(advice.item()), advice.paths().stream())
             .map(named -> named.replaceFirst("^identity/(entity|group)/name/", ""))
@@ -272,6 +275,19 @@ public record AdviceJudge(
                 field instanceof FieldDiff.Members members
                     && names.containsAll(members.added())
                     && names.containsAll(members.removed()));
+  }
+
+  /** An alias has one owner, so another entity loses each one that the named entity gets back. */
+  private static boolean onlyReturnsAliases(JsonPlan plan, String other, String named) {
+    return plan.changes().containsKey(named)
+        && plan.fields(other).size() == 1
+        && plan.fields(other).getFirst() instanceof FieldDiff.Members lost
+        && lost.name().equals("aliases")
+        && lost.added().isEmpty()
+        && plan.fields(named).stream()
+            .anyMatch(field ->
+                field instanceof FieldDiff.Members gained
+                    && gained.added().containsAll(lost.removed()));
   }
 
   private static boolean isNamed(Advice advice, String path) {
