@@ -14,7 +14,7 @@ final class SettingsTexts {
   /** Returns the plan's warning. After the restore, a scheduled backup may start at any moment. */
   static String inPlan(RestorePlan plan) {
     return plan.impact().settings().revertsRotation()
-        ? "This restore reverts a key rotation. If the retired key was exposed, the next backup can reveal your current keys, so suspend backups before you restore: docs/outage/replace-keys.md#suspend-backups"
+        ? "This restore reverts a key rotation. If the retired key was exposed, a backup taken after the restore can reveal your current keys, so suspend scheduled backups first: docs/outage/replace-keys.md#suspend-backups"
         : "";
   }
 
@@ -24,7 +24,7 @@ final class SettingsTexts {
     List<String> steps = new ArrayList<>();
     if (settings.revertsRotation()) {
       steps.add(
-          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Otherwise, rotate it again:"
+          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Until then, add --no-backup to any 'restore', including a rollback. If the key wasn't exposed, rotate it again:"
               + commands.serverLine(program, List.of("operator", "rotate")));
     }
     if (!settings.autopilot().isEmpty()) {
