@@ -150,7 +150,12 @@ final class SecretMenu {
         new VersionPicker(execution.context(), named.history(), request.withOnlyNamedFields())
             .ask(typed);
     if (chosen.isPresent() && request.choice().meansAllMissing()) {
-      return Optional.of(new Answer.Version(named.onlyMissing(chosen.get())));
+      chosen = named.onlyMissing(chosen.get());
+      if (chosen.isEmpty()) {
+        execution
+            .context()
+            .warn("That version has no field that is missing now, so the plan stays as it is.");
+      }
     }
     return chosen.map(Answer.Version::new);
   }

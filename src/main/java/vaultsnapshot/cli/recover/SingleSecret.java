@@ -93,11 +93,11 @@ final class SingleSecret {
         valueFor(request));
   }
 
-  /**
-   * Narrows a request to the fields that are missing now. If none is, it selects the whole value.
-   */
-  RecoveryRequest onlyMissing(RecoveryRequest request) throws IOException, InterruptedException {
-    return request.withFields(FieldDiff.Edit.ADD.namesIn(editsFor(request)), true);
+  /** Narrows a request to the fields that are missing now, or returns nothing if none is. */
+  Optional<RecoveryRequest> onlyMissing(RecoveryRequest request)
+      throws IOException, InterruptedException {
+    List<String> missing = FieldDiff.Edit.ADD.namesIn(editsFor(request));
+    return missing.isEmpty() ? Optional.empty() : Optional.of(request.withFields(missing, true));
   }
 
   private static ExplainedException changed() {

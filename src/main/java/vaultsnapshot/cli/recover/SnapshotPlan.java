@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
@@ -93,15 +94,39 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
     }
     try {
       return run.request().choice().hasFields()
-          ? !Json.isIdentical(chosenFields(), newer.chosenFields())
-          : hasOtherValues(newer.run, damaged);
+          ? hasOtherFields(run.request(), newer)
+          : hasOtherValues(newer.run, damaged) && !onlyDiffersInPresentFields(newer);
     } catch (DamagedArchiveException unknown) {
       return true;
     }
   }
 
-  private JsonObject chosenFields() throws IOException, InterruptedException {
-    RecoveryRequest request = run.request();
+  /** Returns whether the user wants only missing fields, and this snapshot has none or the same. */
+  private boolean onlyDiffersInPresentFields(SnapshotPlan newer)
+      throws IOException, InterruptedException {
+    if (!newer.run.request().choice().meansAllMissing()) {
+      return false;
+    }
+    Optional<RecoveryRequest> missing = onlyMissing(run.request());
+    return missing.isEmpty() || !hasOtherFields(missing.get(), newer);
+  }
+
+  /** Narrows a request to this snapshot's fields that are missing now, if any are known to be. */
+  Optional<RecoveryRequest> onlyMissing(RecoveryRequest request)
+      throws IOException, InterruptedException {
+    Optional<SingleSecret> secret = SingleSecret.of(run);
+    return secret.isEmpty()
+        ? Optional.empty()
+        : Task.unlessRefused(() -> secret.get().onlyMissing(request)).orElse(Optional.empty());
+  }
+
+  private boolean hasOtherFields(RecoveryRequest request, SnapshotPlan newer)
+      throws IOException, InterruptedException {
+    return !Json.isIdentical(chosenFields(request), newer.chosenFields(newer.run.request()));
+  }
+
+  private JsonObject chosenFields(RecoveryRequest request)
+      throws IOException, InterruptedException {
     Optional<SingleSecret> secret = SingleSecret.of(run);
     return secret.isPresent() ? request.choice().partOf(secret.get().valueFor(request)) : Json.of();
   }

@@ -46,7 +46,10 @@ final class FieldsAndVersionsIT {
     vault = cluster.vault;
     vault.enable("secret", "kv2");
     put("searched", "{'a':'1','b':'1'}");
+    put("moved", withPort(OLD));
     cluster.backUpUntil(4);
+    put("moved", OLD.replace("old", "older"));
+    names("grown", 2).forEach(name -> put(name, "{'password':'VALUE-older'}"));
     put("searched", "{'a':'2','b':'2'}");
     put("shrunk", withPort(OLD));
     cluster.backUpUntil(3);
@@ -64,6 +67,8 @@ final class FieldsAndVersionsIT {
     Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked", "shrunk", "renamed"))
         .flatMap(List::stream)
         .forEach(name -> put(name, OLD));
+    List<String> reshaped = List.of("moved", "grown0", "grown1");
+    reshaped.forEach(name -> put(name, OLD));
     // The keyless offer ignores versions within the rounding of a snapshot's time.
     Thread.sleep(1100);
     cluster.backUpUntil(2);
@@ -77,6 +82,7 @@ final class FieldsAndVersionsIT {
     put("searched", "{'a':'3','b':'4'}");
     put("labelled", ONLY_PASSWORD);
     put("shrunk", ONLY_PASSWORD);
+    reshaped.forEach(name -> put(name, ONLY_PASSWORD));
     put("renamed", OLD.replace("username", "login"), ONLY_PASSWORD);
     names("large", 3).forEach(name -> put(name, ONLY_PASSWORD));
     vault.write("plain/db", ONLY_PASSWORD);
@@ -191,6 +197,24 @@ final class FieldsAndVersionsIT {
 
     assertReads("renamed", ROTATED.replace("username", "login"));
     assertReads("shrunk", withPort(ROTATED));
+  }
+
+  @Test
+  void versionWithoutMissingFieldsReplacesNothing() {
+    recover(0, "grown0" + BEFORE, "m", "v 1", "y");
+    assertReads("grown0", ROTATED);
+  }
+
+  @Test
+  void snapshotWithoutMissingFieldsReplacesNothing() {
+    recover(0, "grown1" + BEFORE, "m", "o", KEYS, "y");
+    assertReads("grown1", ROTATED);
+  }
+
+  @Test
+  void searchSkipsASnapshotWithTheSameMissingFields() {
+    recover(0, "moved" + BEFORE, "m", "o", KEYS, "y");
+    assertReads("moved", withPort(ROTATED));
   }
 
   @Test
