@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,6 +33,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 final class MountContents {
   private final String mountPath;
   private final Map<String, ItemPart> partsById = new HashMap<>();
+  private final Map<String, byte[]> recordHashesById = new HashMap<>();
 
   MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     mountPath = mount.pathText();
@@ -44,8 +46,12 @@ final class MountContents {
           RecordName name = names.of(key);
           RecordType.Form form = name.type().form();
           if (form.isEntry() || form.hasDefaults()) {
-            RecordReader.read(name, content.read(), takenAt)
-                .forEach(part -> partsById.put(part.id(), part));
+            byte[] record = content.read();
+            byte[] hash = Sha256.newDigest().digest(record);
+            for (ItemPart part : RecordReader.read(name, record, takenAt)) {
+              partsById.put(part.id(), part);
+              recordHashesById.put(part.id(), hash);
+            }
           }
         });
   }
@@ -66,7 +72,10 @@ final class MountContents {
     SortedSet<String> changes = new TreeSet<>();
     for (ItemPart part : partsById.values()) {
       ItemPart then = earlier.partsById.get(part.id());
-      if (then == null || !ItemComparison.forward(then, part).isSame()) {
+      // Unlike a deletion, a KV version's expiry leaves the record as it is.
+      boolean wasWritten =
+          !Arrays.equals(recordHashesById.get(part.id()), earlier.recordHashesById.get(part.id()));
+      if (then == null || (wasWritten && !ItemComparison.forward(then, part).isSame())) {
         changes.add(nameOf(part));
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Something is deleted and created again, and people go on working with the new one. */
 @Tag("both-products")
@@ -129,6 +131,29 @@ final class ReplacementsIT {
     assertThat(PrintedCommand.allIn(output(vault.undo(incident), 3)))
         .allMatch(command -> command.arguments().getFirst().equals("undo"))
         .isNotEmpty();
+  }
+
+  @Test
+  void expiryIsNoLaterWorkButADeletionIs() {
+    vault.enable("brief", "kv2");
+    vault.write("brief/data/db", "{'data':{'a':'old'}}");
+    String[] incident =
+        replaceMount(
+            "brief",
+            "kv2",
+            () -> {
+              vault.write("brief/data/db", "{'data':{'a':'placeholder'}}");
+              vault.write("brief/metadata/token", "{'delete_version_after':'5s'}");
+              vault.write("brief/data/token", "{'data':{'a':'b'}}");
+            });
+    Waiting.until("the expiry", Duration.ofMinutes(1), () -> !vault.has("brief/data/token"));
+    output(vault.undo(incident[0], incident[1], "--dry-run"), 0);
+
+    vault.delete("brief/data/db");
+
+    JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json", "--dry-run"), 3);
+    assertThat(plan.notes("brief/"))
+        .containsExactly(MergeSkipReason.NEW_KV_MOUNT_EDITED.about(new FullPath("brief/db")));
   }
 
   @Test
