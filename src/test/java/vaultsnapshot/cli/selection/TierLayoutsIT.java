@@ -187,6 +187,14 @@ final class TierLayoutsIT extends HistoryFixture {
     assertOnlyWarns("hourly/vault.snap", name);
   }
 
+  @Test
+  void attributesThatMacOsStoresAreNoFailedBackup() throws IOException {
+    store("daily/vault.snap", 2, 20);
+    store("daily/._vault.snap", ENCRYPTED, ago(1));
+
+    assertOnlyWarns("daily/vault.snap", "daily/._vault.snap");
+  }
+
   @ParameterizedTest
   @EnumSource
   void configurationAndLogsStopNothing(Storage chosen) throws IOException {
