@@ -22,6 +22,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -40,6 +41,7 @@ public record AdviceJudge(
     Map<String, String> quotaPaths,
     Function<PrintedCommand, Result> cli) {
   private static final String REFUSAL = "refusal";
+  private static final String ENTITIES = "identity/entity/name/";
 
   /**
    * A command that only the text has. It joins those of several items, so only its excess is
@@ -250,10 +252,9 @@ public record AdviceJudge(
    */
   private boolean isImplied(Advice advice, JsonPlan second, String path) {
     if (advice.code().equals("exact-keeps-ids")) {
-      boolean hadOtherId =
-          !Collections.disjoint(
-              first.codes(path), Set.of(Omission.ID_OF_COPY, Problem.IDENTITY_RECREATED));
-      return hadOtherId
+      return hadOtherId(path)
+          || onlyRejoinsOriginals(second, path)
+          || onlyRelinksMembers(second, path)
           || first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
     }
     if (path.startsWith("sys/quotas/")) {
@@ -275,6 +276,41 @@ public record AdviceJudge(
                 field instanceof FieldDiff.Members members
                     && names.containsAll(members.added())
                     && names.containsAll(members.removed()));
+  }
+
+  private boolean hadOtherId(String path) {
+    return !Collections.disjoint(
+        first.codes(path), Set.of(Omission.ID_OF_COPY, Problem.IDENTITY_RECREATED));
+  }
+
+  /** A group that gets its original ID back also gets its members back. */
+  private boolean onlyRejoinsOriginals(JsonPlan second, String entity) {
+    return second.fields(entity).isEmpty()
+        && second.codes(entity).equals(List.of(SideEffect.JOINS_GROUPS))
+        && second.notes(entity).getFirst().values().stream()
+            .allMatch(name -> hadOtherId("identity/group/name/" + name));
+  }
+
+  /** A group loses a replaced entity, and regains the original or an exact copy. */
+  private boolean onlyRelinksMembers(JsonPlan second, String group) {
+    return second.fields(group).size() == 1
+        && second.fields(group).getFirst() instanceof FieldDiff.Members members
+        && members.name().equals("members")
+        && members.removed().stream().map(ENTITIES::concat).allMatch(this::hadOtherId)
+        && members.added().stream()
+            .map(ENTITIES::concat)
+            .allMatch(
+                entity -> hadOtherId(entity) || becomesCopy(second, group, new FullPath(entity)));
+  }
+
+  /** A namesake becomes an exact copy if the only group that set it apart is replaced. */
+  private boolean becomesCopy(JsonPlan second, String group, FullPath entity) {
+    return first
+            .notes(group)
+            .contains(
+                MergeSkipReason.LINK_TO_NAMESAKE.about(
+                    List.of(entity, new FullPath(group), entity)))
+        && second.notes(group).contains(MergeSkipReason.LINKED_TO_COPY.about(entity));
   }
 
   /** An alias has one owner, so another entity loses each one that the named entity gets back. */
