@@ -41,7 +41,6 @@ public record AdviceJudge(
     Map<String, String> quotaPaths,
     Function<PrintedCommand, Result> cli) {
   private static final String REFUSAL = "refusal";
-  private static final String ENTITIES = "identity/entity/name/";
 
   /**
    * A command that only the text has. It joins those of several items, so only its excess is
@@ -254,7 +253,7 @@ public record AdviceJudge(
     if (advice.code().equals("exact-keeps-ids")) {
       return hadOtherId(path)
           || onlyRejoinsOriginals(second, path)
-          || onlyRelinksMembers(second, path)
+          || onlyRelinks(second, path)
           || first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
     }
     if (path.startsWith("sys/quotas/")) {
@@ -291,16 +290,21 @@ public record AdviceJudge(
             .allMatch(name -> hadOtherId("identity/group/name/" + name));
   }
 
-  /** A group loses a replaced entity, and regains the original or an exact copy. */
-  private boolean onlyRelinksMembers(JsonPlan second, String group) {
-    return second.fields(group).size() == 1
-        && second.fields(group).getFirst() instanceof FieldDiff.Members members
-        && members.name().equals("members")
-        && members.removed().stream().map(ENTITIES::concat).allMatch(this::hadOtherId)
-        && members.added().stream()
-            .map(ENTITIES::concat)
-            .allMatch(
-                entity -> hadOtherId(entity) || becomesCopy(second, group, new FullPath(entity)));
+  /** A group loses its link to what is replaced, or regains the original or an exact copy. */
+  private boolean onlyRelinks(JsonPlan second, String group) {
+    return !second.fields(group).isEmpty()
+        && second.fields(group).stream().allMatch(field -> isRelink(second, group, field));
+  }
+
+  private boolean isRelink(JsonPlan second, String group, FieldDiff field) {
+    String folder =
+        field.name().equals("members") ? "identity/entity/name/" : "identity/group/name/";
+    return field instanceof FieldDiff.Members links
+        && links.name().matches("members|parent_groups")
+        && links.removed().stream().map(folder::concat).allMatch(this::hadOtherId)
+        && links.added().stream()
+            .map(folder::concat)
+            .allMatch(end -> hadOtherId(end) || becomesCopy(second, group, new FullPath(end)));
   }
 
   /** A namesake becomes an exact copy if the only group that set it apart is replaced. */
