@@ -6,12 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -76,7 +78,7 @@ record UndoRouter(
     return stores;
   }
 
-  private static PlannedWrite plan(
+  private PlannedWrite plan(
       Revert.EntityOrGroup write,
       IdentityRecords records,
       IdentityRemarks remarks,
@@ -89,9 +91,23 @@ record UndoRouter(
             .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
             .plus(
                 Difference.State.MISSING,
-                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());
+                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
+            .writing(writtenPaths(write));
     return new PlannedWrite(
         write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
+  }
+
+  /**
+   * Vault leaves a deleted group's ID in its subgroups, so they rejoin it without a write of their
+   * own. The run's revert must still select them.
+   */
+  private List<FullPath> writtenPaths(Revert.EntityOrGroup write) {
+    IdentityStore now = states.now.identitiesIn(write.mount().folder());
+    Stream<FullPath> subgroups =
+        write.wanted().filter(group -> !group.isEntity() && write.expected().isEmpty()).stream()
+            .flatMap(group -> now.groupsNaming(group).stream())
+            .map(subgroup -> write.mount().path().resolve(subgroup.path()));
+    return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
   /**

@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.merge.SampleMerge;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -102,6 +103,17 @@ final class UndoRoutingTest {
             "pause identity/entity/name/ann",
             "pause identity/entity/name/bob",
             "API team/identity/entity/name/cat");
+  }
+
+  @Test
+  void subgroupThatRejoinsWithoutAWriteIsAmongThePathsToRevert() throws Exception {
+    ThreeStates states =
+        SampleMerge.states("group O ops ^A; group D dev", "group A admins", "", "=");
+
+    assertThat(route(states))
+        .flatMap(write -> write.difference().writtenPaths())
+        .map(FullPath::text)
+        .containsExactly("identity/group/name/admins", "identity/group/name/ops");
   }
 
   private List<PlannedWrite> route(ThreeStates states) throws IOException, InterruptedException {
