@@ -48,6 +48,9 @@ final class IdentityDraft {
    */
   private final Map<String, String> replacedBy = new HashMap<>();
 
+  /** The members and parents that each group regains under new IDs, by the group's ID. */
+  private final Map<String, Set<String>> relinked = new HashMap<>();
+
   private final Set<String> withOldMfaSecrets = new HashSet<>();
   private final Set<Leftover> leftovers = new LinkedHashSet<>();
 
@@ -58,15 +61,19 @@ final class IdentityDraft {
    */
   IdentityDraft(
       ThreeStates states, MountState mount, IdentityScope scope, Map<String, String> copies) {
-    UnaryOperator<Identity> asCopy =
-        each -> copies.isEmpty() ? each : each.withIds(id -> copies.getOrDefault(id, id));
     this.mount = mount;
     this.scope = scope;
     this.copies = copies;
     this.copyIds = Set.copyOf(copies.values());
-    this.from = states.from.identitiesIn(mount.folder()).map(asCopy);
-    this.to = states.to.identitiesIn(mount.folder()).map(asCopy);
+    this.from = withCopies(states.from.identitiesIn(mount.folder()), copies);
+    this.to = withCopies(states.to.identitiesIn(mount.folder()), copies);
     this.now = states.now.identitiesIn(mount.folder());
+  }
+
+  /** A deleted ID that a group still lists is no link to the copy, so it isn't replaced. */
+  private static IdentityStore withCopies(IdentityStore store, Map<String, String> copies) {
+    UnaryOperator<String> ids = id -> store.get(id).isPresent() ? copies.getOrDefault(id, id) : id;
+    return copies.isEmpty() ? store : store.map(each -> each.withIds(ids));
   }
 
   boolean isCopy(String id) {
@@ -103,6 +110,25 @@ final class IdentityDraft {
 
   void change(String id, UnaryOperator<Identity> change) {
     get(id).map(change).ifPresent(this::put);
+  }
+
+  /**
+   * Makes sure that a recovered membership is written. Vault can leave a deleted ID in a group,
+   * which then seems to need no write, although the API recreates the other side with a new ID.
+   */
+  void relink(Membership link) {
+    if (!scope.givesOldIds() && now.get(link.other()).isEmpty()) {
+      relinked.computeIfAbsent(link.holder(), _ -> new HashSet<>()).add(link.other());
+    }
+  }
+
+  private Identity withoutRelinked(Identity group) {
+    Set<String> ids = relinked.get(group.id());
+    return ids == null
+        ? group
+        : group
+            .withMembers(group.storedMembers().stream().filter(id -> !ids.contains(id)).toList())
+            .withParents(group.parents().stream().filter(id -> !ids.contains(id)).toList());
   }
 
   void remove(String id, String original) {
@@ -163,7 +189,7 @@ final class IdentityDraft {
   MergedIdentities result() {
     List<Revert> wanted = new ArrayList<>();
     changed.forEach((id, after) -> {
-      Optional<Identity> before = now.get(id);
+      Optional<Identity> before = now.get(id).map(this::withoutRelinked);
       if (before.isEmpty()
           || after.isEmpty()
           || !before.get().compareWithLater(after.get()).isSame()) {

@@ -159,6 +159,7 @@ final class MembershipMerge {
       draft.leave(link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
     } else if (isAsked) {
       linksOf(link).add(link.other());
+      draft.relink(link);
       if (draft.isCopy(end)) {
         draft.leave(own, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(end)));
       }

@@ -112,6 +112,12 @@ final class MembershipMergeTest {
           entity A ann; group G g @A | entity B ann +b                          | path:group/g other-cluster | G g @B; LINKED_TO_COPY group/g (entity/ann)
           entity A ann; group G g @A | entity B ann                             | path:group/g               | G g @B; LINKED_TO_COPY group/g (entity/ann)
           entity A ann; group G g @A | entity B ann                             | exclude:entity/ann         | G g; LINK_LEFT_OUT group/g (entity/ann)
+          # A group still lists the deleted ID, which links nothing to a new ID.
+          group G g ^H; group H h    | group G g ^H                             | path:group/h               | G g ^H; H h
+          group G g ^H; group H h    | group G g ^H                             | path:group/h old-ids       | H h
+          group G g ^H; group H h    | group G g ^H; group I h                  | path:group/h overwrite     | G g ^H ^I
+          entity A ann; group G g @A | group G g @A                             | path:entity/ann            | A ann; G g @A
+          entity A ann; group G g    | group G g @A                             | path:entity/ann            | A ann
           # An interrupted run has left a copy without its memberships.
           entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann            | ''
           entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann overwrite  | G g @B

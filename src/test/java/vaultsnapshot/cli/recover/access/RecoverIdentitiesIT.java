@@ -85,6 +85,27 @@ final class RecoverIdentitiesIT {
     assertThat(policiesOf("new-" + name)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void subgroupRejoinsAParentWithANewId(boolean hasCopy) {
+    String name = "division-" + hasCopy;
+    String path = "identity/group/name/" + name;
+    String team = group("team-" + name, person(name, name));
+    vault.identity("group", name, "{'policies':'%s','member_group_ids':'%s'}", name, team);
+    String snapshot = vault.snapshot();
+    vault.delete(path);
+    if (hasCopy) {
+      group(name);
+    }
+
+    String output = output(vault.recover(snapshot, path, "--overwrite"), 0);
+
+    assertThat(Json.texts(vault.read(path), "member_group_ids")).as(output).containsExactly(team);
+    assertThat(policiesOf(name)).contains(name);
+    assertThat(JsonPlan.of(vault.recover(snapshot, path, "--overwrite", "--json"), 0).changes())
+        .isEmpty();
+  }
+
   @Test
   void memberWhoIsGoneIsNamed() {
     group("crew", person("gone", "gone"), person("stays", "stays"));
