@@ -106,6 +106,7 @@ public enum Problem implements Note.Code {
    * field's name.
    */
   NEEDS_EXACT,
+  /** Another transit key has the name. The note can have the value {@link #IN_OTHER_MOUNT}. */
   DIFFERENT_KEY,
   /**
    * Old versions of a transit key were trimmed after the snapshot. The note's value is the key's
@@ -230,5 +231,8 @@ public enum Problem implements Note.Code {
   CHANGED_SINCE_SAVED,
   NOT_IN_SAVED_PLAN,
   NEEDS_UNLISTED_CHANGE,
-  NEEDS_NEW_PAUSE
+  NEEDS_NEW_PAUSE;
+
+  /** Marks a key that no pause can replace, because its mount isn't the snapshot's. */
+  public static final String IN_OTHER_MOUNT = "other-mount";
 }

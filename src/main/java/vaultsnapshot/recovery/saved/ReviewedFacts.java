@@ -63,13 +63,14 @@ final class ReviewedFacts {
 
   /**
    * The notes whose values aren't compared with the saved plan, because the values are error
-   * messages, or counts that change all the time.
+   * messages, counts that change all the time, or only choose the advice.
    */
   private static final Set<Note.Code> WITH_ANY_VALUES =
       Set.of(
           SideEffect.REVOKES_LEASES,
           SideEffect.WITH_SECRET_IDS,
           SideEffect.INVALIDATES_SECRET_IDS,
+          Problem.DIFFERENT_KEY,
           Problem.ERROR);
 
   private final ApprovedPlan saved;

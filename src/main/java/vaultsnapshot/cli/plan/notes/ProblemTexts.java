@@ -240,6 +240,10 @@ final class ProblemTexts {
     if (note.suggest().isCopy()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
+    if (note.note().values().contains(Problem.IN_OTHER_MOUNT)) {
+      return "The snapshot's key conflicts with the current key of the same name, in a mount that isn't the original. To get the old key under a new name, "
+          + note.copy("-recovered");
+    }
     return "The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. To get the old key under a new name, %s\nOr put the old key back under this name. %s. To do that, %s"
         .formatted(
             note.copy("-recovered"),

@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.compare.Dependencies;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.write.api.ApiItem;
@@ -50,6 +52,11 @@ final class TransitKeys implements ApiItems {
   private LiveComparison compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
     LiveComparison key = TransitComparer.compare(source.live, target, backup);
+    if (key.difference().remarks().contains(Problem.DIFFERENT_KEY.note())
+        && !source.live.uuid().equals(source.mount.uuid())) {
+      key =
+          LiveComparison.of(Difference.because(Problem.DIFFERENT_KEY.note(Problem.IN_OTHER_MOUNT)));
+    }
     Set<String> needed = Dependencies.ofKey(source.mount, TransitComparer.policyOf(backup));
     return new LiveComparison(key.difference(), ReferenceChange.NONE.needing(needed), key.write());
   }

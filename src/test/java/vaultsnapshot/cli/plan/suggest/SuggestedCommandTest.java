@@ -159,6 +159,16 @@ final class SuggestedCommandTest {
   }
 
   @Test
+  void keyInAReplacedMountIsOnlyOfferedAsACopy() {
+    assertThat(
+            commands(
+                after(recover("t/")),
+                "t/keys/a",
+                Problem.DIFFERENT_KEY.note(Problem.IN_OTHER_MOUNT)))
+        .containsExactly("recover t/keys/a --to t/keys/a-recovered --snapshot s.snap");
+  }
+
+  @Test
   void itemInAMovedMountIsNotRecoveredByItsNewPath() {
     assertThat(commands(after(recover("old/a")), "new/a", Problem.NEEDS_OVERWRITE.note()))
         .containsExactly("recover old/a --overwrite --snapshot s.snap");
