@@ -152,7 +152,7 @@ final class RetentionTaggerTest {
   }
 
   /** One of several consecutive snapshots whose retention period has expired. */
-  private record Neighbor(Map<String, String> metadata, boolean expires) {}
+  record Neighbor(Map<String, String> metadata, boolean expires) {}
 
   static Stream<List<Neighbor>> neighbors() {
     return Stream.of(
