@@ -61,7 +61,7 @@ final class AftermathIT {
           .containsSubsequence(
               "enable them again: sys/audit/late/", "Restoring.", "replace-keys.md")
           .containsSubsequence("reverts a key rotation", "#suspend-backups", "Restoring.")
-          .containsSubsequence("a backup taken after the restore", "Restored.", "add --no-backup")
+          .containsSubsequence("a backup taken after the restore", "Next steps:", "add --no-backup")
           .doesNotContain("retired ones valid again", "put-object-tagging", AUTOPILOT);
       assertThat(output.contains("The cluster keeps its current ones"))
           .isEqualTo(unseal == Unseal.AUTO);
