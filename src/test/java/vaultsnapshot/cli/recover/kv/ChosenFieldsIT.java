@@ -329,7 +329,7 @@ final class ChosenFieldsIT {
     "secret/a --live-version 0, 2, 1 or more",
     "secret/a --live-version 1 --secret-version 1, 2, reads no snapshot",
     "secret/a --live-version 1 --snapshot 2h, 2, reads no snapshot",
-    "secret/a --live-version 1, 3, have version 1",
+    "secret/a --live-version 1, 3, no secret at this path",
     "kv/a --live-version 1, 3, needs a KV v2 secret"
   })
   void badInputIsExplained(String arguments, int exitCode, String message) {

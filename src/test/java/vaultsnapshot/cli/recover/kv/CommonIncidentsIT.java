@@ -188,7 +188,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
 
     put("held", "wrong");
     assertThat(output(atTerminal(variables, "recover kv/held", "y"), 0))
-        .contains("version 1 (written 20", "hasn't been compared with the snapshot", "Recovered");
+        .contains("back to version 1 (20", "nothing was compared with the snapshot", "Recovered");
     output(atTerminal(variables, "recover kv/held", keys()), 0);
     assertThat(state("held")).isEqualTo("old, version 3");
   }
