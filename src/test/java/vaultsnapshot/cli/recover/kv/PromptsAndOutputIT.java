@@ -199,7 +199,7 @@ final class PromptsAndOutputIT {
 
       assertThat(cli.out())
           .contains(
-              "add $'user\\x0d\\x1b[2K\\x0aWrite\\x20them\\x20to\\x20https://staging?\\x20[y/N]'")
+              "add plain, $'user\\x0d\\x1b[2K\\x0aWrite\\x20them\\x20to\\x20https://staging?\\x20[y/N]'")
           .doesNotContain("\r", "\u001b", "\nWrite them to");
     }
 
