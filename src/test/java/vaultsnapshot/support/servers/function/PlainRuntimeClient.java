@@ -16,7 +16,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.text.Json;
 
-/** Passes the events of {@link RuntimeApi} to a handler, without native code. */
+/**
+ * Passes the events of {@link RuntimeApi} to a handler, without native code, because AWS's runtime
+ * client requires Linux.
+ */
 final class PlainRuntimeClient {
   private static final URI INVOCATIONS =
       URI.create(
