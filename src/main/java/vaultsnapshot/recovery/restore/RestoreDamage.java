@@ -93,7 +93,8 @@ public record RestoreDamage(
 
   /**
    * Returns the restore with an archive that lacks the damaged leases, if the user chose to drop
-   * them.
+   * them. Dropping any other record could grant access: a missing policy loses its denials, and a
+   * missing entity lets a disabled user log in.
    *
    * @param readable the result of {@link #readable}
    */
