@@ -18,9 +18,13 @@ import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
  * @param skippedFolders the subfolders that weren't read and may have snapshots, sorted
  */
 record FolderContents(List<Listed> files, List<String> skippedFolders) {
-  /** This program's receipts and subfolders, and the file system's own directory. */
+  /**
+   * This program's receipts and subfolders, the file system's own directory, and the ._NAME files
+   * in which macOS keeps attributes on a file share.
+   */
   private static final Pattern NEVER_SNAPSHOTS =
-      Pattern.compile("\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/|(.*/)?lost\\+found/");
+      Pattern.compile(
+          "\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/|(.*/)?lost\\+found/|(.*/)?\\._[^/]*");
 
   static FolderContents list(HistoryAddress address, SnapshotFolder folder)
       throws IOException, InterruptedException {

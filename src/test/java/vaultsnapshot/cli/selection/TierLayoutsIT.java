@@ -187,12 +187,14 @@ final class TierLayoutsIT extends HistoryFixture {
     assertOnlyWarns("hourly/vault.snap", name);
   }
 
-  @Test
-  void attributesThatMacOsStoresAreNoFailedBackup() throws IOException {
-    store("daily/vault.snap", 2, 20);
-    store("daily/._vault.snap", ENCRYPTED, ago(1));
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2027/", "daily/"})
+  void attributesThatMacOsStoresAreNoFailedBackup(String folder) throws IOException {
+    store(folder + "vault.snap", 2, 20);
+    store(folder + "._vault.snap", ENCRYPTED, ago(1));
 
-    assertOnlyWarns("daily/vault.snap", "daily/._vault.snap");
+    assertThat(selectStrictly(folder + "vault.snap")).doesNotContain("._");
+    assertThat(run(0, "verify", "--all").err()).doesNotContain("._");
   }
 
   @ParameterizedTest
