@@ -11,8 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
@@ -118,6 +120,24 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
     return secret.isEmpty()
         ? Optional.empty()
         : Task.unlessRefused(() -> secret.get().onlyMissing(request)).orElse(Optional.empty());
+  }
+
+  /**
+   * Stops a plan for only the missing fields if someone has written one since the user chose them.
+   */
+  void requireFieldsStillMissing() throws ExplainedException {
+    if (!run.request().choice().meansAllMissing()) {
+      return;
+    }
+    List<String> written =
+        run.plan().changes().stream()
+            .flatMap(change -> FieldDiff.Edit.CHANGE.namesIn(change.fields()).stream())
+            .toList();
+    if (!written.isEmpty()) {
+      throw new ExplainedException(
+          "Nothing was written, because fields that were missing now have other values: %s. Someone may have repaired the secret, so read it before you run the command again."
+              .formatted(Printable.line(String.join(", ", written))));
+    }
   }
 
   private boolean hasOtherFields(RecoveryRequest request, SnapshotPlan newer)

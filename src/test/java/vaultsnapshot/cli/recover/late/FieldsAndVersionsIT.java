@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.PrintedCommand;
@@ -67,7 +69,7 @@ final class FieldsAndVersionsIT {
     Stream.of(dropped, stale, rotated, List.of("reused", "labelled", "marked", "shrunk", "renamed"))
         .flatMap(List::stream)
         .forEach(name -> put(name, OLD));
-    List<String> reshaped = List.of("moved", "grown0", "grown1");
+    List<String> reshaped = List.of("moved", "grown0", "grown1", "refilled-n", "refilled-o");
     reshaped.forEach(name -> put(name, OLD));
     // The keyless offer ignores versions within the rounding of a snapshot's time.
     Thread.sleep(1100);
@@ -131,7 +133,11 @@ final class FieldsAndVersionsIT {
   }
 
   private static String run(int exitCode, List<String> arguments, String... answers) {
-    TestCommandLine cli = TestCommandLine.compact(cluster.variables());
+    return run(TestCommandLine.compact(cluster.variables()), exitCode, arguments, answers);
+  }
+
+  private static String run(
+      TestCommandLine cli, int exitCode, List<String> arguments, String... answers) {
     List<String> lines =
         Stream.of(answers)
             .flatMap(answer -> answer.equals(KEYS) ? vault.keys().stream() : Stream.of(answer))
@@ -209,6 +215,21 @@ final class FieldsAndVersionsIT {
   void snapshotWithoutMissingFieldsReplacesNothing() {
     recover(0, "grown1" + BEFORE, "m", "o", KEYS, "y");
     assertReads("grown1", ROTATED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n", "o"})
+  void missingFieldsThatAColleagueFillsInAreNotReplaced(String answerThatPlansAgain) {
+    String name = "refilled-" + answerThatPlansAgain;
+    String repaired = "{'password':'VALUE-1','host':'VALUE-2','username':'VALUE-3'}";
+    TestCommandLine cli = TestCommandLine.compact(cluster.variables());
+    cli.when("Options: [f]ields", () -> put(name, repaired));
+    List<String> command = List.of(("recover secret/" + name + BEFORE).split(" "));
+
+    String screen = run(cli, 3, command, "m", answerThatPlansAgain, KEYS, "y");
+
+    assertThat(screen).contains("were missing now have other values: host, username");
+    assertReads(name, repaired);
   }
 
   @Test
