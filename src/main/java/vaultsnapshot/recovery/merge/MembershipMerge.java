@@ -37,8 +37,14 @@ final class MembershipMerge {
   /** The memberships in the running cluster, except those that the merge removes. */
   private final Set<Membership> staying;
 
-  /** The removed memberships of entities and groups that were added, and are kept. */
+  /**
+   * The removed memberships through which an added entity or group, which is kept, may have a
+   * denial.
+   */
   private final List<Membership> ofAdded = new ArrayList<>();
+
+  /** The groups that an added entity or group belongs to before the merge, directly or not. */
+  private final Set<String> aboveAdded = new HashSet<>();
 
   MembershipMerge(IdentityDraft draft, UndoSelection selection, Predicate<String> isDenyingPolicy) {
     this.draft = draft;
@@ -51,6 +57,11 @@ final class MembershipMerge {
     Set<Membership> from = Membership.allIn(draft.from);
     Set<Membership> to = Membership.allIn(draft.to);
     Set<Membership> now = new LinkedHashSet<>(staying);
+    now.stream()
+        .filter(link -> to.contains(link) && isAddedAndKept(link.member()))
+        .map(Membership::group)
+        .distinct()
+        .forEach(group -> aboveAdded.addAll(withAncestors(group)));
     forgetDeletedParents();
     for (Membership link : now) {
       if (draft.scope.overwrites() && to.contains(link) && !from.contains(link)) {
@@ -63,7 +74,7 @@ final class MembershipMerge {
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    ofAdded.forEach(this::keepIfDenying);
+    keepDenials();
     members.forEach((group, ids) -> draft.change(group, each -> each.withMembers(ids)));
     parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
   }
@@ -105,25 +116,44 @@ final class MembershipMerge {
     } else {
       linksOf(link).remove(link.other());
       staying.remove(link);
-      if (draft.from.get(link.member()).isEmpty() && !draft.isRemoved(link.member())) {
+      if (isAddedAndKept(link.member())
+          || (isAddedAndKept(link.group()) && aboveAdded.contains(link.member()))) {
         ofAdded.add(link);
       }
     }
   }
 
-  private void keepIfDenying(Membership link) {
+  private boolean isAddedAndKept(String id) {
+    return draft.from.get(id).isEmpty() && !draft.isRemoved(id);
+  }
+
+  /**
+   * Repeats until nothing more is kept, because a kept parent passes its denial to the groups below
+   * it.
+   */
+  private void keepDenials() {
+    boolean keptAny;
+    do {
+      keptAny = ofAdded.removeIf(this::keepIfDenying);
+    } while (keptAny);
+  }
+
+  /** Returns whether it kept the membership. */
+  private boolean keepIfDenying(Membership link) {
     boolean denies =
         withAncestors(link.group()).stream()
             .flatMap(id -> draft.get(id).stream())
             .flatMap(group -> group.policies().stream())
             .anyMatch(isDenyingPolicy);
-    if (denies && !isInside(link.group(), link.member())) {
-      linksOf(link).add(link.other());
-      draft.leave(
-          link.member(),
-          MergeSkipReason.KEPT_IN_DENYING_GROUP,
-          List.of(draft.refOf(link.group()).path().text()));
+    if (!denies || isInside(link.group(), link.member())) {
+      return false;
     }
+    linksOf(link).add(link.other());
+    draft.leave(
+        link.member(),
+        MergeSkipReason.KEPT_IN_DENYING_GROUP,
+        List.of(draft.refOf(link.group()).path().text()));
+    return true;
   }
 
   /**

@@ -365,6 +365,28 @@ final class RevertIT {
   }
 
   @Test
+  void recreatedEntityKeepsTheDenialOfARecreatedAncestorGroup() {
+    new BaoSetup(vault.admin()).policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.write("auth/userpass/users/nested", "{'password':'p'}");
+    String id = vault.identity("entity", "nested", "{'policies':'narrow'}");
+    vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "nested");
+    String squad = vault.identity("group", "squad", "{'member_entity_ids':'%s'}", id);
+    String unit = vault.identity("group", "unit", "{'member_group_ids':'%s'}", squad);
+    vault.identity("group", "division", "{'policies':'no-b','member_group_ids':'%s'}", unit);
+    String from = vault.snapshot();
+    vault.delete("identity/entity/name/nested", "identity/group/name/division");
+    vault.write("kv/a", "{'value':'newer'}");
+
+    String revert = revert(vault.undo(from, vault.snapshot()), 0);
+
+    JsonObject login = vault.logIn("auth/userpass/login/nested", "{'password':'p'}");
+    assertThat(List.of("kv/a", "kv/b"))
+        .filteredOn(path -> vault.mayRead(login, path))
+        .containsExactly("kv/a");
+    assertThat(revert).contains("stays in identity/group/name/division");
+  }
+
+  @Test
   void writeThatLosesItsCheckAndSetIsNotReverted() {
     put("single", "new");
     try (FaultyConnection connection = new FaultyConnection(vault)) {

@@ -131,16 +131,22 @@ final class MembershipMergeTest {
       delimiter = '|',
       textBlock =
           """
-          # from                     | to                                | result
-          group G g +No              | group G g +No @A; entity A a      | KEPT_IN_DENYING_GROUP entity/a (group/g)
-          group G g ^H               | group G g ^H @A; entity A a       | KEPT_IN_DENYING_GROUP entity/a (group/g)
-          ''                         | group N n ^H @A; entity A a       | KEPT_IN_DENYING_GROUP group/n (group/h)
-          group G g +comment         | group G g +comment @A; entity A a | G g +comment
-          group G g +no; entity A a  | group G g +no @A; entity A a      | G g +no
+          # from                     | to                                                       | result
+          group G g +No              | group G g +No @A; entity A a                             | KEPT_IN_DENYING_GROUP entity/a (group/g)
+          group G g ^H               | group G g ^H @A; entity A a                              | KEPT_IN_DENYING_GROUP entity/a (group/g)
+          ''                         | group N n ^H @A; entity A a                              | KEPT_IN_DENYING_GROUP group/n (group/h)
+          group G g +comment         | group G g +comment @A; entity A a                        | G g +comment
+          group G g +no; entity A a  | group G g +no @A; entity A a                             | G g +no
+          # The run created the denying group, which an old subgroup joined.
+          group G g                  | group G g ^N @A; group N n +no; entity A a               | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/g (group/n)
+          group G g ^I; group I i    | group G g ^I @A; group I i ^N; group N n +no; entity A a | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/i (group/n)
+          group G g                  | group G g ^N @A; group N n ^H; entity A a                | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/g (group/n); KEPT_IN_DENYING_GROUP group/n (group/h)
+          group G g                  | group G g ^N @A; group N n +yes; entity A a              | G g
+          group G g @A; entity A a   | group G g ^N @A; group N n +no; entity A a               | G g @A
           # The denial is reverted too, so staying would only grant access.
-          group G g                  | group G g +no @A; entity A a      | G g
-          group G g                  | group G g ^H @A; entity A a       | G g
-          group G g +no; policy no x | group G g +no @A; entity A a      | G g +no; write sys/policies/acl/no Raw=x
+          group G g                  | group G g +no @A; entity A a                             | G g
+          group G g                  | group G g ^H @A; entity A a                              | G g
+          group G g +no; policy no x | group G g +no @A; entity A a                             | G g +no; write sys/policies/acl/no Raw=x
           """)
   void revertKeepsTheDenialsOfWhatTheRunCreated(String from, String to, String result) {
     ThreeStates states =

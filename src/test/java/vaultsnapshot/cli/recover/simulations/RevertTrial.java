@@ -55,7 +55,10 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
         .isEmpty();
   }
 
-  /** Unlike an ordinary undo, a revert may leave a created member in a group, if it says so. */
+  /**
+   * Unlike an ordinary undo, a revert may keep a membership of something that the run created, if
+   * it says so.
+   */
   private Map<String, Thing> withoutKeptLinks(Map<String, Thing> view, JsonPlan revert) {
     Map<String, Thing> rest = new HashMap<>(view);
     rest.values()
@@ -66,11 +69,12 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
   }
 
   private boolean isKept(List<String> groupAndMember, JsonPlan revert) {
-    Thing group = before.get(groupAndMember.getFirst());
+    Thing group =
+        before.getOrDefault(groupAndMember.getFirst(), after.get(groupAndMember.getFirst()));
     Thing member = after.get(groupAndMember.getLast());
     return group != null
         && member != null
-        && !before.containsKey(member.id())
+        && (!before.containsKey(member.id()) || !before.containsKey(group.id()))
         && revert
             .notes(member.path())
             .contains(MergeSkipReason.KEPT_IN_DENYING_GROUP.about(new FullPath(group.path())));
