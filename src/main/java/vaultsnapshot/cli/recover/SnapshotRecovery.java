@@ -136,6 +136,7 @@ record SnapshotRecovery(
       List<Hint> hints)
       throws IOException, InterruptedException {
     SnapshotPlan offered = planned.with(withOptions(planned.run()));
+    offered.requireFieldsStillMissing();
     // With more options, the plan may have needed the cluster's keys.
     compareKeys(offered.opened());
     PreparedRecover prepared = prepare(offered, older.isPresent(), declined, laterEdits, hints);

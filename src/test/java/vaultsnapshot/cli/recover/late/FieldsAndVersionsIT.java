@@ -59,6 +59,7 @@ final class FieldsAndVersionsIT {
     List<String> dropped = names("dropped", 16);
     vault.enable("plain", "kv1");
     vault.write("plain/db", OLD);
+    vault.write("plain/refilled", OLD);
     names("large", 3).forEach(name -> put(name, withSettings("VALUE-old")));
     put("other/dropped7", OLD);
     put("unlabelled", OLD);
@@ -88,6 +89,7 @@ final class FieldsAndVersionsIT {
     put("renamed", OLD.replace("username", "login"), ONLY_PASSWORD);
     names("large", 3).forEach(name -> put(name, ONLY_PASSWORD));
     vault.write("plain/db", ONLY_PASSWORD);
+    vault.write("plain/refilled", ONLY_PASSWORD);
     put("unlabelled", ROTATED);
     vault.write("secret/metadata/unlabelled", "{'custom_metadata':{}}");
     put("dropped10", "{'port':5432}");
@@ -230,6 +232,17 @@ final class FieldsAndVersionsIT {
 
     assertThat(screen).contains("were missing now have other values: host, username");
     assertReads(name, repaired);
+  }
+
+  @Test
+  void colleaguesRepairIsKeptInKvV1Too() {
+    String repaired = "{'password':'VALUE-1','host':'VALUE-2'}";
+    TestCommandLine cli = TestCommandLine.compact(cluster.variables());
+    cli.when("This is the last one again", () -> vault.write("plain/refilled", repaired));
+    List<String> command = List.of(("recover plain/refilled" + BEFORE).split(" "));
+
+    assertThat(run(cli, 3, command, KEYS, "m", "o", "y")).contains("now have other values: host.");
+    assertThat(vault.read("plain/refilled")).isEqualTo(json(repaired));
   }
 
   @Test
