@@ -38,13 +38,10 @@ final class MembershipMerge {
   private final Set<Membership> staying;
 
   /**
-   * The removed memberships through which an added entity or group, which is kept, may have a
-   * denial.
+   * The removed memberships whose member or group was added, and is kept. What else was added can
+   * still grant access, so a revert must not lift the denials that came with it.
    */
   private final List<Membership> ofAdded = new ArrayList<>();
-
-  /** The groups that an added entity or group belongs to before the merge, directly or not. */
-  private final Set<String> aboveAdded = new HashSet<>();
 
   MembershipMerge(IdentityDraft draft, UndoSelection selection, Predicate<String> isDenyingPolicy) {
     this.draft = draft;
@@ -57,11 +54,6 @@ final class MembershipMerge {
     Set<Membership> from = Membership.allIn(draft.from);
     Set<Membership> to = Membership.allIn(draft.to);
     Set<Membership> now = new LinkedHashSet<>(staying);
-    now.stream()
-        .filter(link -> to.contains(link) && isAddedAndKept(link.member()))
-        .map(Membership::group)
-        .distinct()
-        .forEach(group -> aboveAdded.addAll(withAncestors(group)));
     forgetDeletedParents();
     for (Membership link : now) {
       if (draft.scope.overwrites() && to.contains(link) && !from.contains(link)) {
@@ -116,8 +108,7 @@ final class MembershipMerge {
     } else {
       linksOf(link).remove(link.other());
       staying.remove(link);
-      if (isAddedAndKept(link.member())
-          || (isAddedAndKept(link.group()) && aboveAdded.contains(link.member()))) {
+      if (isAddedAndKept(link.member()) || isAddedAndKept(link.group())) {
         ofAdded.add(link);
       }
     }

@@ -142,7 +142,7 @@ final class MembershipMergeTest {
           group G g ^I; group I i    | group G g ^I @A; group I i ^N; group N n +no; entity A a | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/i (group/n)
           group G g                  | group G g ^N @A; group N n ^H; entity A a                | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/g (group/n); KEPT_IN_DENYING_GROUP group/n (group/h)
           group G g                  | group G g ^N @A; group N n +yes; entity A a              | G g
-          group G g @A; entity A a   | group G g ^N @A; group N n +no; entity A a               | G g @A
+          group G g @A; entity A a   | group G g ^N @A; group N n +no; entity A a               | KEPT_IN_DENYING_GROUP group/g (group/n)
           # The denial is reverted too, so staying would only grant access.
           group G g                  | group G g +no @A; entity A a                             | G g
           group G g                  | group G g ^H @A; entity A a                              | G g
