@@ -123,7 +123,7 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
   }
 
   /**
-   * Stops a plan for only the missing fields if someone has written one since the user chose them.
+   * Fails if the user chose only the missing fields, and the plan would now overwrite any of them.
    */
   void requireFieldsStillMissing() throws ExplainedException {
     if (!run.request().choice().meansAllMissing()) {
@@ -135,7 +135,7 @@ record SnapshotPlan(SnapshotWithFile opened, Origin origin, RecoverRun run)
             .toList();
     if (!written.isEmpty()) {
       throw new ExplainedException(
-          "Nothing was written, because fields that were missing now have other values: %s. Someone may have repaired the secret, so read it before you run the command again."
+          "Nothing was written, because these fields are no longer missing, and would be overwritten: %s. Someone may have repaired the secret, so read it before you run the command again."
               .formatted(Printable.line(String.join(", ", written))));
     }
   }

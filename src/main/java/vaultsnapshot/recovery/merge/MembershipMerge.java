@@ -38,8 +38,9 @@ final class MembershipMerge {
   private final Set<Membership> staying;
 
   /**
-   * The removed memberships whose member or group was added, and is kept. What else was added can
-   * still grant access, so a revert must not lift the denials that came with it.
+   * The removed memberships whose member or group is new, and survives the merge. A revert keeps
+   * the items that its run created, which can grant access. So a membership that imposes a deny
+   * rule must stay.
    */
   private final List<Membership> ofAdded = new ArrayList<>();
 

@@ -230,7 +230,7 @@ final class FieldsAndVersionsIT {
 
     String screen = run(cli, 3, command, "m", answerThatPlansAgain, KEYS, "y");
 
-    assertThat(screen).contains("were missing now have other values: host, username");
+    assertThat(screen).contains("would be overwritten: host, username");
     assertReads(name, repaired);
   }
 
@@ -241,7 +241,7 @@ final class FieldsAndVersionsIT {
     cli.when("This is the last one again", () -> vault.write("plain/refilled", repaired));
     List<String> command = List.of(("recover plain/refilled" + BEFORE).split(" "));
 
-    assertThat(run(cli, 3, command, KEYS, "m", "o", "y")).contains("now have other values: host.");
+    assertThat(run(cli, 3, command, KEYS, "m", "o", "y")).contains("would be overwritten: host.");
     assertThat(vault.read("plain/refilled")).isEqualTo(json(repaired));
   }
 
