@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -132,11 +133,12 @@ final class MembershipMerge {
 
   /** Returns whether it kept the membership. */
   private boolean keepIfDenying(Membership link) {
-    boolean denies =
-        withAncestors(link.group()).stream()
-            .flatMap(id -> draft.get(id).stream())
-            .flatMap(group -> group.policies().stream())
-            .anyMatch(isDenyingPolicy);
+    Set<String> lost = policiesWithInherited(link.group());
+    if (!isAddedAndKept(link.member())) {
+      // An old subgroup must not keep a new parent's grants for a denial that it has anyway.
+      lost.removeAll(policiesWithInherited(link.member()));
+    }
+    boolean denies = lost.stream().anyMatch(isDenyingPolicy);
     if (!denies || isInside(link.group(), link.member())) {
       return false;
     }
@@ -224,6 +226,13 @@ final class MembershipMerge {
   /** Returns whether {@code group} is {@code outer}, or a direct or indirect member of it. */
   private boolean isInside(String group, String outer) {
     return withAncestors(group).contains(outer);
+  }
+
+  private Set<String> policiesWithInherited(String group) {
+    return withAncestors(group).stream()
+        .flatMap(id -> draft.get(id).stream())
+        .flatMap(each -> each.policies().stream())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private Set<String> withAncestors(String group) {

@@ -143,6 +143,10 @@ final class MembershipMergeTest {
           group G g                  | group G g ^N @A; group N n ^H; entity A a                | KEPT_IN_DENYING_GROUP entity/a (group/g); KEPT_IN_DENYING_GROUP group/g (group/n); KEPT_IN_DENYING_GROUP group/n (group/h)
           group G g                  | group G g ^N @A; group N n +yes; entity A a              | G g
           group G g @A; entity A a   | group G g ^N @A; group N n +no; entity A a               | KEPT_IN_DENYING_GROUP group/g (group/n)
+          # The subgroup has that denial anyway.
+          group G g +no              | group G g +no ^N; group N n +no +yes                     | G g +no
+          group G g ^H               | group G g ^H ^N; group N n +yes ^H                       | G g ^H; KEPT_IN_DENYING_GROUP group/n (group/h)
+          group G g                  | group G g ^M ^N; group M m +no; group N n +no            | G g ^M; KEPT_IN_DENYING_GROUP group/g (group/m)
           # The denial is reverted too, so staying would only grant access.
           group G g                  | group G g +no @A; entity A a                             | G g
           group G g                  | group G g ^H @A; entity A a                              | G g
