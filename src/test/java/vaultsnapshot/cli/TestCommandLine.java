@@ -64,8 +64,12 @@ public final class TestCommandLine {
 
   /** Like {@link #onTerminal}, but with the compact output of a terminal that wraps no lines. */
   public static TestCommandLine compact(Map<String, String> variables) {
+    return compact(variables, 1_000);
+  }
+
+  public static TestCommandLine compact(Map<String, String> variables, int columns) {
     TestCommandLine cli = onTerminal(variables);
-    cli.layouts = new Layout.Streams(new Layout(1_000), new Layout(1_000), true);
+    cli.layouts = new Layout.Streams(new Layout(columns), new Layout(columns), true);
     return cli;
   }
 

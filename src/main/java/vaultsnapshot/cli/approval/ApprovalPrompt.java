@@ -140,13 +140,20 @@ public final class ApprovalPrompt {
     return inputs.options().listsAll(context)
         ? renderer().complete()
         : prompts()
-            ? PlanRenderer.of(report, context, context.placement()).folded("type d")
-            : PlanRenderer.of(report, context, context.placement().withoutDetails())
-                .folded("add --all");
+            ? renderer(context.placement()).folded("type d")
+            : renderer(context.placement().withoutDetails()).folded("add --all");
   }
 
   private PlanRenderer renderer() {
-    return PlanRenderer.of(report, context, Placement.COMPLETE);
+    return renderer(Placement.COMPLETE);
+  }
+
+  private PlanRenderer renderer(Placement placement) {
+    boolean offersMissingFields = otherPlans.stream().anyMatch(choice -> choice.matches("missing"));
+    return PlanRenderer.of(
+        offersMissingFields ? report : report.withHints(MissingFieldsHint.of(report)),
+        context,
+        placement);
   }
 
   /**

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.text.Times;
@@ -25,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
 /** Lists a KV secret's versions without their values, and asks which to recover. */
 final class VersionPicker {
+  private static final int WIDTH_BEFORE_CHANGES = "VERSION  2027-01-02 13:41:07  ".length();
 
   private final CommandContext context;
   private final SecretHistory history;
@@ -109,11 +109,9 @@ final class VersionPicker {
   private void show() throws IOException, InterruptedException {
     TextTable table = new TextTable(0).row("VERSION", "WRITTEN (UTC)", "CHANGES");
     for (Entry entry : history.newestFirst()) {
-      table.row(
-          labelOf(entry),
-          Times.inUtc(entry.version().writtenAt()),
-          changesOf(entry),
-          marksOf(entry));
+      List<String> lines = wrap(phrasesOf(entry));
+      table.row(labelOf(entry), Times.inUtc(entry.version().writtenAt()), lines.getFirst());
+      lines.stream().skip(1).forEach(line -> table.row("", "", line));
     }
     context.printData(table.text());
     context.print("Each version added (+), changed (~) or dropped (-) these fields.");
@@ -122,25 +120,42 @@ final class VersionPicker {
     }
   }
 
-  private String changesOf(Entry entry) throws IOException, InterruptedException {
+  /** Returns the parts of a version's last column, each with the punctuation that follows it. */
+  private List<String> phrasesOf(Entry entry) throws IOException, InterruptedException {
+    List<String> phrases = punctuate(marksOf(entry), ":");
     Optional<JsonObject> value = history.valueOf(entry);
     if (value.isEmpty()) {
-      return "unknown";
+      phrases.add("unknown");
+      return phrases;
     }
     long number = entry.version().number();
     Optional<Entry> base = history.before(entry);
-    if (base.isEmpty()) {
-      return number == 1
-          ? describe(Json.of(), value.get())
-          : "has " + list(value.get().keySet().stream().sorted().map(SafeText::word));
+    if (base.isPresent()) {
+      phrases.addAll(describe(history.valueOf(base.get()).orElseThrow(), value.get()));
+      if (base.get().version().number() != number - 1) {
+        phrases.add("(since %s)".formatted(labelOf(base.get())));
+      }
+    } else if (number == 1) {
+      phrases.addAll(describe(Json.of(), value.get()));
+    } else {
+      phrases.add("has");
+      phrases.addAll(list(value.get().keySet().stream().sorted().map(SafeText::word)));
     }
-    return describe(history.valueOf(base.get()).orElseThrow(), value.get())
-        + (base.get().version().number() == number - 1
-            ? ""
-            : " (since %s)".formatted(labelOf(base.get())));
+    return phrases;
   }
 
-  private static String describe(JsonObject before, JsonObject after) {
+  /** Breaks only between phrases, because a field must stay on the line of its sign. */
+  private List<String> wrap(List<String> phrases) {
+    int room = context.layouts().out().window().columns() - WIDTH_BEFORE_CHANGES;
+    List<String> lines = new ArrayList<>();
+    for (String phrase : phrases) {
+      boolean fits = !lines.isEmpty() && lines.getLast().length() + phrase.length() < room;
+      lines.add(fits ? lines.removeLast() + " " + phrase : phrase);
+    }
+    return lines;
+  }
+
+  private static List<String> describe(JsonObject before, JsonObject after) {
     List<FieldDiff> edits = FieldDiffs.ofSecret(before.asMap(), after.asMap(), JsonElement::equals);
     // The rarest edit comes first, so that many dropped fields don't hide a changed password.
     return list(
@@ -158,12 +173,20 @@ final class VersionPicker {
     };
   }
 
-  private static String list(Stream<String> fields) {
-    String text = fields.collect(Collectors.joining(", "));
-    return text.isEmpty() ? "none" : text;
+  private static List<String> list(Stream<String> fields) {
+    List<String> phrases = punctuate(fields.toList(), "");
+    return phrases.isEmpty() ? List.of("none") : phrases;
   }
 
-  private String marksOf(Entry entry) {
+  private static List<String> punctuate(List<String> items, String end) {
+    List<String> phrases = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      phrases.add(items.get(i) + (i < items.size() - 1 ? "," : end));
+    }
+    return phrases;
+  }
+
+  private List<String> marksOf(Entry entry) {
     List<String> marks = new ArrayList<>();
     if (entry.isCurrent()) {
       marks.add("current");
@@ -184,6 +207,6 @@ final class VersionPicker {
       marks.add("in this plan");
     }
     entry.version().author().ifPresent(name -> marks.add("written by " + SafeText.word(name)));
-    return String.join(", ", marks);
+    return marks;
   }
 }

@@ -82,9 +82,22 @@ public record PlannedChange(
     return comparedWithCurrent.orElse(fields);
   }
 
-  /** Returns whether the write destroys a value, a key or leases that Vault can't bring back. */
+  /** Returns whether the write replaces a value, a key or leases of which Vault keeps no copy. */
   public boolean isIrreversible() {
     return sideEffects().anyMatch(SideEffect::isIrreversible);
+  }
+
+  /** Like {@link #isIrreversible}, but a value isn't lost if the new one contains all of it. */
+  public boolean losesData() {
+    return onlyAddsFields() ? sideEffects().anyMatch(SideEffect::outlastsRevert) : isIrreversible();
+  }
+
+  /** Returns whether the write keeps every field of a KV secret that has no history. */
+  public boolean onlyAddsFields() {
+    return has(SideEffect.LOSES_VALUE)
+        && !has(SideEffect.MAY_ROUND_NUMBERS)
+        && !fields.isEmpty()
+        && FieldDiff.Edit.ADD.namesIn(fields).size() == fields.size();
   }
 
   /**

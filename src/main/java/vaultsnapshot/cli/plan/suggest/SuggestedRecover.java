@@ -104,7 +104,7 @@ public record SuggestedRecover(
    * Returns whether the command has {@code --to}, or chooses fields or a version. Those take a
    * single path and allow few other options, so few commands can be derived from such a command.
    */
-  private boolean isRestricted() {
+  boolean isRestricted() {
     return isCopy() || version.isPresent() || choice.isMade();
   }
 
@@ -117,6 +117,10 @@ public record SuggestedRecover(
   /** Returns the same command for another snapshot. */
   SuggestedRecover from(String other) {
     return new SuggestedRecover(other, paths, version, choice, flags, exclusions, hasPathFile);
+  }
+
+  SuggestedRecover withoutOptions() {
+    return of(snapshot, sourcesOf(paths));
   }
 
   private Optional<SuggestedRecover> repeatable() {

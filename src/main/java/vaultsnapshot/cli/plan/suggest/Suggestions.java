@@ -87,6 +87,11 @@ public record Suggestions(
     return asRecover().filter(own -> own.choice().isMade()).isPresent();
   }
 
+  /** Returns whether the command has {@code --to}, or chooses fields or any version. */
+  public boolean isRestricted() {
+    return asRecover().filter(SuggestedRecover::isRestricted).isPresent();
+  }
+
   public boolean isCopy() {
     return asRecover().filter(SuggestedRecover::isCopy).isPresent();
   }
@@ -155,6 +160,21 @@ public record Suggestions(
         .flatMap(_ -> commands.render(SuggestedRecover.copy(snapshot, mount, target)))
         .map("run:"::concat)
         .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
+  }
+
+  /**
+   * Returns the end of a sentence that says how to recover one secret without any options, because
+   * only then does the prompt offer its fields.
+   */
+  public String recoverAlone(FullPath secret) {
+    return command(own ->
+            own.recoverItems(List.of(secret))
+                .map(SuggestedRecover.class::cast)
+                .map(SuggestedRecover::withoutOptions))
+        .map("run:"::concat)
+        .orElse(
+            "run 'recover' for the path that the secret has in the snapshot, with "
+                + snapshotOption());
   }
 
   public String recoverItems(List<FullPath> items, Flag... flags) {

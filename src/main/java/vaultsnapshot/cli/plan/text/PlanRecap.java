@@ -75,7 +75,7 @@ public record PlanRecap(PlanReport report, Layout layout, Instant now) {
   }
 
   private boolean losesWork(PlannedChange change) {
-    return change.isIrreversible()
+    return change.losesData()
         || change.action() == PlannedChange.Action.REPLACE
         || change.writeTimes().areOutside()
         || ShortenedPlanRisk.losesWork(change, report.window());

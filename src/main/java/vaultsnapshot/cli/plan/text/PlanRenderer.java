@@ -310,8 +310,9 @@ public record PlanRenderer(
   private boolean overwritesUnasked() {
     Plan plan = report.plan();
     return plan.notices().contains(Notice.OVERWRITE_ASSUMED.note())
-        && (plan.replacesData()
-            || !plan.changes().stream().allMatch(change -> change.has(SideEffect.KEEPS_VERSION)));
+        && plan.changes().stream()
+            .filter(change -> !change.onlyAddsFields())
+            .anyMatch(change -> change.replacesData() || !change.has(SideEffect.KEEPS_VERSION));
   }
 
   /** Returns the lines that say why no backup comes first, or else what it can't revert. */
@@ -347,12 +348,10 @@ public record PlanRenderer(
   private String overlappingRisks() {
     List<String> counts = new ArrayList<>();
     addCount(
-        counts,
-        change -> change.isIrreversible() && change.access().isPresent(),
-        "affecting access");
+        counts, change -> change.losesData() && change.access().isPresent(), "affecting access");
     addCount(
         counts,
-        change -> change.isIrreversible() && change.writeTimes().areOutside(),
+        change -> change.losesData() && change.writeTimes().areOutside(),
         "written " + Times.outside(report.window()));
     return counts.isEmpty()
         ? ""

@@ -230,7 +230,7 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
   }
 
   private Risk riskOf(PlannedChange change) {
-    if (change.isIrreversible()) {
+    if (change.losesData()) {
       return report.takesBackup() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
           ? Risk.NEEDS_BACKUP
           : Risk.IRREVERSIBLE;
@@ -278,13 +278,13 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
 
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
-    if (change.writeTimes().areOutside() && change.isIrreversible()) {
+    if (change.writeTimes().areOutside() && change.losesData()) {
       notes.add(Times.outside(report.window()));
     }
     if (change.writeTimes().arePartlyOutside(report.window())) {
       notes.add("also reverts what was written " + Times.outside(report.window()));
     }
-    if (change.access().isPresent() && change.isIrreversible()) {
+    if (change.access().isPresent() && change.losesData()) {
       notes.add("access change");
     }
     for (Note note : change.notes()) {
@@ -292,7 +292,8 @@ record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hint
           note.is(SideEffect.FROM_LIVE_VERSION)
               || (!change.comparedWithCurrent().isEmpty()
                   && PART_OF_COMPARISON.contains(note.code()));
-      if (!isRepeated) {
+      boolean isHarmless = note.is(SideEffect.LOSES_VALUE) && change.onlyAddsFields();
+      if (!isRepeated && !isHarmless) {
         notes.add(new NoteText(report, change.path(), withoutHeaderDate(note)).inRow());
       }
     }

@@ -5,6 +5,8 @@ import static vaultsnapshot.cli.recover.OperatedCluster.json;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -17,13 +19,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.servers.BaoSetup;
 
 /** Repairs secrets with both good and bad edits, before and after the next backup. */
@@ -33,6 +39,7 @@ final class FieldsAndVersionsIT {
   /** Stands for the unseal keys among the answers. */
   private static final String KEYS = "KEYS";
 
+  private static final String HINT = "To add only the missing fields of ";
   private static final String BEFORE = " --snapshot 2h";
   private static final String OLD =
       "{'username':'VALUE-u','host':'VALUE-h','password':'VALUE-old'}";
@@ -59,6 +66,10 @@ final class FieldsAndVersionsIT {
     List<String> dropped = names("dropped", 16);
     vault.enable("plain", "kv1");
     vault.write("plain/db", OLD);
+    vault.write("plain/worded", OLD);
+    List<String> hinted = List.of("hr/db", "sales/db", "exact/db", "two/a", "two/b", "back/db");
+    hinted.forEach(name -> put(name, OLD));
+    put("wide", withSettings("VALUE-old"));
     vault.write("plain/refilled", OLD);
     names("large", 3).forEach(name -> put(name, withSettings("VALUE-old")));
     put("other/dropped7", OLD);
@@ -89,6 +100,10 @@ final class FieldsAndVersionsIT {
     put("renamed", OLD.replace("username", "login"), ONLY_PASSWORD);
     names("large", 3).forEach(name -> put(name, ONLY_PASSWORD));
     vault.write("plain/db", ONLY_PASSWORD);
+    vault.write("plain/worded", ONLY_PASSWORD);
+    hinted.forEach(name -> put(name, ONLY_PASSWORD));
+    put("back/db", withPort(ONLY_PASSWORD));
+    put("wide", ONLY_PASSWORD);
     vault.write("plain/refilled", ONLY_PASSWORD);
     put("unlabelled", ROTATED);
     vault.write("secret/metadata/unlabelled", "{'custom_metadata':{}}");
@@ -185,6 +200,85 @@ final class FieldsAndVersionsIT {
 
     names("large", 3).forEach(name -> assertReads(name, withSettings("VALUE-new")));
     assertThat(vault.read("plain/db")).isEqualTo(json(ROTATED));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hr/db, recover secret/hr/ --overwrite --snapshot 2h",
+    "exact/db, recover secret/exact/ --exact --overwrite --snapshot 2h",
+    "sales/db, undo 2h --path secret/sales/"
+  })
+  void planWithoutTheKeyLeadsToIt(String secret, String command) {
+    String screen = run(3, List.of(command.split(" ")), KEYS, "q");
+    assertThat(screen).containsOnlyOnce(HINT + "secret/" + secret).doesNotContain("[m]");
+
+    paste(screen.substring(screen.indexOf(HINT)), "m", "y");
+
+    assertReads(secret, ROTATED);
+  }
+
+  @Test
+  void oneHintCoversAllSecretsThatAreStillInThePlan() {
+    String screen = recover(3, "two/ --overwrite" + BEFORE, KEYS, "e secret/two/a", "q");
+
+    assertThat(screen.lines().filter(line -> line.contains(HINT)))
+        .satisfiesExactly(
+            both -> assertThat(both).contains("secret/two/a, secret/two/b,"),
+            rest -> assertThat(rest).contains(HINT + "secret/two/b,"));
+  }
+
+  @Test
+  void hintIsLeftOutWhereItWouldNotHelp() {
+    assertThat(recover(3, "two/a" + BEFORE, "n", KEYS, "q")).contains("[m]").doesNotContain(HINT);
+    assertThat(recover(0, "two/a --field host --field password --dry-run" + BEFORE, KEYS))
+        .contains("replace password")
+        .doesNotContain(HINT);
+    assertThat(recover(0, "unlabelled --dry-run" + BEFORE, KEYS))
+        .contains("replace password", "custom_metadata")
+        .doesNotContain(HINT);
+  }
+
+  @Test
+  void revertHasNoHint() throws IOException {
+    String[] run = vault.around(() -> put("back/db", OLD));
+    Path paths = Files.writeString(vault.file("paths"), "~ secret/back/db" + RevertSelection.MARK);
+
+    assertThat(output(vault.undo(run[0], run[1], "--dry-run"), 0)).contains(HINT);
+    assertThat(output(vault.undo(run[0], run[1], "--dry-run", "--paths=" + paths), 0))
+        .contains("add port", "replace password")
+        .doesNotContain(HINT);
+  }
+
+  @Test
+  void addingFieldsToKvV1IsNotCalledALoss() {
+    String[] losses = {"Irreversible", "Overwrites current values", "keeps no copy"};
+    String command = "recover plain/worded" + BEFORE;
+    JsonPlan json =
+        JsonPlan.of(cluster.script(command + " --field host --overwrite --dry-run --json"), 0);
+
+    String screen = run(0, List.of(command.split(" ")), KEYS, "m", "y");
+
+    int second = screen.lastIndexOf("Cluster:");
+    assertThat(screen.substring(0, second)).contains(losses);
+    assertThat(screen.substring(second))
+        .contains("add host", "Backup first")
+        .doesNotContain(losses);
+    assertThat(json.codes("plain/worded")).contains(SideEffect.LOSES_VALUE);
+    assertThat(json.flagged("irreversible")).containsExactly("plain/worded");
+  }
+
+  @Test
+  void versionsFitTheTerminalAndStartWithTheirMarks() {
+    TestCommandLine cli = TestCommandLine.compact(cluster.variables(), 80);
+
+    String screen = run(cli, 3, List.of(("recover secret/wide" + BEFORE).split(" ")), "v", "", "q");
+
+    String table = screen.substring(screen.indexOf("VERSION"), screen.indexOf("Each version"));
+    assertThat(table.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
+    assertThat(table)
+        .containsPattern("2  [-\\d: ]+  current")
+        .contains(names("- setting_", 29))
+        .contains(names("+ setting_", 29));
   }
 
   @Test
@@ -348,12 +442,11 @@ final class FieldsAndVersionsIT {
   void rotationBetweenTwoBackupsIsRecovered() {
     assertThat(recover(0, "rotated0" + BEFORE, "v", "3", "9", "2", "y"))
         .containsSubsequence("was written 2 times", "Type v")
-        .containsPattern(
-            "3  .*  ~ password, - host, - username +current.*\n +2  .*  ~ password\\s");
+        .containsPattern("3  .*  current.*: ~ password, - host, - username\n +2  .* ~ password\\s");
     vault.write("secret/metadata/rotated1", "{'custom_metadata':{'owner':'later'}}");
     recover(0, "rotated1", KEYS, "v", "2", "y");
     assertThat(recover(0, "rotated2", KEYS, "v", "", "y", "v", "2", "y"))
-        .containsPattern("1  .*username +current in the snapshot");
+        .containsPattern("1  .*  current in the snapshot.*: .*username");
 
     names("rotated", 3).forEach(name -> assertReads(name, ROTATED));
     assertThat(vault.read("secret/metadata/rotated1").toString()).contains("later");
@@ -468,7 +561,7 @@ final class FieldsAndVersionsIT {
   void deletedAndDestroyedVersionsAreMarkedAndStaySo() {
     JsonObject metadata = vault.read("secret/metadata/marked");
     assertThat(recover(3, "marked" + BEFORE, "v", "2", "3", "", "q"))
-        .containsPattern("\\(since 1\\) +current.*\n +3 .* destroyed.*\n +2 .* deleted.*\n");
+        .containsPattern("current.*\\(since 1\\)\n +3 .* destroyed.*\n +2 .* deleted.*\n");
     assertThat(recover(0, "marked", KEYS, "n")).contains("--live-version 1");
     assertThat(vault.read("secret/metadata/marked")).isEqualTo(metadata);
   }

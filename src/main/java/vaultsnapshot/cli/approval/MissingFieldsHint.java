@@ -1,0 +1,65 @@
+package vaultsnapshot.cli.approval;
+
+import java.util.List;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.search.RepeatedEdits;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Points to the choice "missing fields only" from a plan that doesn't offer it. A {@code vault kv
+ * put} that sets a new password drops the other fields, and such a plan would revert the password.
+ */
+final class MissingFieldsHint {
+  private MissingFieldsHint() {}
+
+  /** Returns one hint for all secrets in which the plan both adds and replaces fields, or none. */
+  static List<Hint> of(PlanReport report) {
+    Plan plan = report.plan();
+    Suggestions suggest = report.suggestions();
+    List<FullPath> secrets =
+        plan.changes().stream()
+            .filter(change -> writesOverSecret(change) && addsAndReplaces(change))
+            .map(PlannedChange::path)
+            .toList();
+    if (secrets.isEmpty()
+        || suggest.isRestricted()
+        || plan.notices().contains(Notice.REVERTS_RUN.note())) {
+      return List.of();
+    }
+    String paths = Problems.firstOf(secrets.stream().map(suggest::path).toList(), ", ");
+    String text;
+    if (secrets.size() > 1) {
+      text =
+          "To add only the missing fields of %s, and keep their current values, exclude them here, and recover one at a time. Type m at the prompt after you %s";
+    } else if (plan.changes().size() > 1) {
+      text =
+          "To add only the missing fields of %s, and keep its current values, exclude it here. Type m at the prompt after you %s";
+    } else {
+      text =
+          "To add only the missing fields of %s, and keep its current values, don't apply this plan. Type m at the prompt after you %s";
+    }
+    return List.of(Hint.ofPlan(text.formatted(paths, suggest.recoverAlone(secrets.getFirst()))));
+  }
+
+  /** Other items have sensitive fields too, but only a KV secret's can be chosen. */
+  private static boolean writesOverSecret(PlannedChange change) {
+    return change.formerVersion().isPresent()
+        || change.has(SideEffect.KEEPS_VERSION)
+        || change.has(SideEffect.LOSES_VALUE);
+  }
+
+  private static boolean addsAndReplaces(PlannedChange secret) {
+    List<FieldDiff> fields =
+        secret.fields().stream().filter(field -> !RepeatedEdits.isLabel(field)).toList();
+    return !FieldDiff.Edit.ADD.namesIn(fields).isEmpty()
+        && !FieldDiff.Edit.CHANGE.namesIn(fields).isEmpty();
+  }
+}
