@@ -32,6 +32,12 @@ public enum Omission implements Note.Code {
   ID_IN_OTHER_CLUSTER,
   ALIAS_IDS,
   MFA_SECRETS,
+
+  /**
+   * The group doesn't regain some subgroups, because it is now inside them. The note's paths are
+   * those subgroups.
+   */
+  CYCLIC_SUBGROUPS,
   /**
    * The PKI issuer gets a new ID, which breaks the roles that refer to its old ID. The note's paths
    * are those roles.

@@ -36,11 +36,20 @@ public record Plan(
       PlannedChange change = byPath.get(skip.path());
       if (change != null && skip.category() == Skip.Category.OMITTED) {
         byPath.put(skip.path(), change.noting(skip.reasons()));
-      } else if (change == null || skip.category() != Skip.Category.ADDED) {
+      } else if (change == null
+          || skip.category() != Skip.Category.ADDED
+          || onlyEditsAccess(change)) {
         rest.add(skip);
       }
     }
     return new Plan(List.copyOf(byPath.values()), Skip.join(rest), List.copyOf(notices), unchanged);
+  }
+
+  /**
+   * An added group that only leaves its parent, for example, still has its members and policies.
+   */
+  private static boolean onlyEditsAccess(PlannedChange change) {
+    return change.action() == PlannedChange.Action.UPDATE && change.access().isPresent();
   }
 
   public Plan withNotices(List<Note> more) {

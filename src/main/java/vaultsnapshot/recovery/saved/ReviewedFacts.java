@@ -43,12 +43,13 @@ final class ReviewedFacts {
 
   /**
    * The notes that need no review, because they only say what the current token can't read, how to
-   * type a path, whom a manual step would affect, that a scheduled rotation is due, or that a group
-   * regains members that it already had in the snapshot.
+   * type a path, whom a manual step would affect, that a scheduled rotation is due, or which of its
+   * members from the snapshot a group regains.
    */
   private static final Set<Note.Code> HARMLESS =
       Set.of(
           Omission.UNREADABLE_LIMITS,
+          Omission.CYCLIC_SUBGROUPS,
           SideEffect.REGAINS_ALIAS_MEMBERS,
           Problem.PATH_SYNTAX,
           Problem.DISPLACES_LOGINS,
@@ -87,6 +88,10 @@ final class ReviewedFacts {
     saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
     ignored.addAll(HARMLESS);
     ignored.addAll(SAFEGUARDS);
+    if (isUndo) {
+      // Files up to version 0.13 lack this note. The subgroups come from the approved snapshot.
+      ignored.add(SideEffect.REGAINS_SUBGROUPS);
+    }
     if (saved.isLegacy()) {
       ignored.addAll(
           Set.of(

@@ -233,8 +233,7 @@ public final class SavedPlanCheck {
                   // creation.
                   case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
                       change.action() == Action.CREATE;
-                  // A plan doesn't report an item as added while it also changes that item, so this
-                  // note can first appear after the change was applied.
+                  // A saved plan may not list an item as added if it also changes that item.
                   case Omission.ADDED -> change.action() != Action.CREATE;
                   default -> false;
                 });

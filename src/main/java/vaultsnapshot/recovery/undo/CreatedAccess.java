@@ -3,10 +3,12 @@ package vaultsnapshot.recovery.undo;
 import java.util.List;
 import java.util.function.Predicate;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
@@ -28,8 +30,9 @@ final class CreatedAccess {
   static List<Note> warningsFor(Plan revert, List<SnapshotMounts> mounts) {
     List<FullPath> created =
         revert.skipped().stream()
-            .filter(skip -> skip.category() == Skip.Category.ADDED)
+            .filter(CreatedAccess::keepsCreatedItem)
             .map(Skip::path)
+            .distinct()
             .filter(path -> isIdentity(path, mounts) || isIn(path, mounts, Mount::isAuthMethod))
             .toList();
     return created.isEmpty()
@@ -38,11 +41,21 @@ final class CreatedAccess {
         : List.of(Notice.CREATED_ACCESS_MAY_WIDEN.about(created));
   }
 
-  /** A group's members don't count, because the merge keeps them in groups that deny something. */
+  /**
+   * Any change to an identity counts. For example, a member who leaves a group loses its denials.
+   */
   private static boolean changesRules(PlannedChange change, List<SnapshotMounts> mounts) {
     return change.fields().stream().anyMatch(FieldDiff.Document.class::isInstance)
-        || (isIdentity(change.path(), mounts)
-            && (change.changes("policies") || change.changes("parent_groups")));
+        || isIdentity(change.path(), mounts);
+  }
+
+  /**
+   * An item that the run put in another's place stays too, unless the revert can swap them back.
+   */
+  private static boolean keepsCreatedItem(Skip skip) {
+    return skip.category() == Skip.Category.ADDED
+        || skip.has(Problem.ID_IN_USE)
+        || skip.has(MergeSkipReason.SUCCESSOR_EDITED);
   }
 
   private static boolean isIdentity(FullPath path, List<SnapshotMounts> mounts) {

@@ -296,7 +296,7 @@ public final class Incident {
     WritePlan plan =
         new UndoPlanner(
                 older, cluster, states, selection, exact, rest -> merge(states, cluster, rest))
-            .plan(added(selection));
+            .plan(added(selection, states.now));
     PauseDamage.requireIntactMounts(
         older,
         plan.pause(),
@@ -422,12 +422,25 @@ public final class Incident {
   /**
    * Returns the paths of the selected items that the incident created. An undo doesn't delete them.
    */
-  private List<FullPath> added(UndoSelection selection) {
+  private List<FullPath> added(UndoSelection selection, ClusterState now) {
+    Set<FullPath> gone = identitiesDeletedSince(now);
     return changes.stream()
         .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
-        .filter(path -> selection.wants(ItemRef.of("", path)))
+        .filter(path -> selection.wants(ItemRef.of("", path)) && !gone.contains(path))
         .toList();
+  }
+
+  private Set<FullPath> identitiesDeletedSince(ClusterState now) {
+    Set<FullPath> paths = new HashSet<>();
+    for (MountState mount : after.mounts().values()) {
+      for (Identity identity : after.identitiesIn(mount.folder()).all()) {
+        if (now.identitiesIn(mount.folder()).get(identity.id()).isEmpty()) {
+          paths.add(mount.path().resolve(identity.path()));
+        }
+      }
+    }
+    return paths;
   }
 }

@@ -12,9 +12,11 @@ import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -92,9 +94,21 @@ record UndoRouter(
             .plus(
                 Difference.State.MISSING,
                 write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
+            .plus(Difference.State.DIFFERENT, regainedSubgroups(write, store))
             .writing(writtenPaths(write));
     return new PlannedWrite(
         write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
+  }
+
+  /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
+  private List<Note> regainedSubgroups(Revert.EntityOrGroup write, IdentityStore afterwards) {
+    IdentityStore now = states.now.identitiesIn(write.mount().folder());
+    return SideEffect.REGAINS_SUBGROUPS.ifAny(
+        write.wanted().filter(group -> !group.isEntity()).stream()
+            .flatMap(group -> afterwards.groupsGainedSince(now, group).stream())
+            .map(Identity::name)
+            .sorted()
+            .toList());
   }
 
   /**

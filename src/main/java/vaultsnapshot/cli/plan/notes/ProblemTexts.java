@@ -10,6 +10,7 @@ import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.NoteValues.StillHeld;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
@@ -183,8 +184,14 @@ final class ProblemTexts {
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
               .formatted(note.paths(), note.includingOthers());
       case ID_IN_USE ->
-          "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first."
-              .formatted(note.paths());
+          "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
+              .formatted(
+                  note.paths(),
+                  IdentityPath.byName(note.item().text())
+                          .filter(path -> path.kind().equals("group"))
+                          .isPresent()
+                      ? " A subgroup that leaves this group also loses its deny rules, which can open access."
+                      : "");
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());
       case TOKEN_LOSES_MOUNT ->

@@ -374,7 +374,12 @@ public record ResultRenderer(
             .filter(path -> Restriction.at(path.text()).isPresent())
             .map(report.suggestions()::path)
             .toList();
-    return (restrictions.isEmpty()
+    boolean keepsCreatedAccess =
+        report.plan().notices().stream().anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+    return (keepsCreatedAccess
+            ? " The logins, entities and groups that the run created can still grant access."
+            : "")
+        + (restrictions.isEmpty()
             ? ""
             : " If clients are still blocked, check what was added: %s."
                 .formatted(Problems.firstOf(restrictions, ", ")))

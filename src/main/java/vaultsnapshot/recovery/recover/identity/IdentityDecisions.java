@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
@@ -78,6 +79,7 @@ final class IdentityDecisions {
     Map<String, List<Leftover>> notes =
         outcome.merged().merge().leftovers().stream()
             .collect(Collectors.groupingBy(note -> note.item().id()));
+    Map<FullPath, Set<FullPath>> cyclicSubgroups = findCyclicSubgroups();
     Map<String, Set<String>> lines = new TreeMap<>();
     wanted.forEach((path, original) -> {
       boolean isNamed = request.selection().names(path);
@@ -112,6 +114,11 @@ final class IdentityDecisions {
                 State.LOSES_VALUE);
       }
       difference = withNotes(withLostIds(difference, original), notes.getOrDefault(id, List.of()));
+      Set<FullPath> cyclic =
+          cyclicSubgroups.get(mount.resolve(outcome.before().get(id).orElse(original).path()));
+      if (cyclic != null) {
+        difference = difference.losing(List.of(Omission.CYCLIC_SUBGROUPS.about(cyclic)));
+      }
       findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
     });
     // The remaining writes go to other entities and groups, such as a child group, which stores the
@@ -179,7 +186,7 @@ final class IdentityDecisions {
         merge
             .merged()
             .resultOf(original)
-            .map(result -> joinedGroups(result, merge))
+            .map(result -> merge.merged().afterwards().groupsGainedSince(merge.before(), result))
             .orElse(List.of());
     List<Note> joined =
         (original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
@@ -206,16 +213,20 @@ final class IdentityDecisions {
         .toList();
   }
 
-  /** Returns the groups that an entity joins, or the subgroups that a group regains. */
-  private static List<Identity> joinedGroups(Identity identity, Outcome merge) {
-    Set<String> before =
-        merge.before().get(identity.id()).stream()
-            .flatMap(now -> merge.before().groupsNaming(now).stream())
-            .map(Identity::id)
-            .collect(Collectors.toSet());
-    return merge.merged().afterwards().groupsNaming(identity).stream()
-        .filter(group -> !before.contains(group.id()))
-        .toList();
+  /**
+   * Returns the subgroups that a cycle keeps out of each group, by the group's current path. The
+   * merge reports a cycle under the subgroup, which has no entry unless it was requested too.
+   */
+  private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
+    return Stream.of(outcome, kept)
+        .flatMap(each -> each.merged().merge().leftovers().stream())
+        .filter(leftover -> leftover.reason() == MergeSkipReason.CYCLE)
+        .filter(cycle -> !kept.blocked().containsKey(cycle.item().id()))
+        .collect(
+            Collectors.groupingBy(
+                cycle -> cycle.asNote().path(0),
+                Collectors.mapping(
+                    cycle -> cycle.item().path(), Collectors.toCollection(TreeSet::new))));
   }
 
   /**

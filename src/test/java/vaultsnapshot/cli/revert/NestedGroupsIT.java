@@ -1,0 +1,217 @@
+package vaultsnapshot.cli.revert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** Plans and their reverts name the access that groups keep, regain or don't regain. */
+@Tag("both-products")
+final class NestedGroupsIT {
+  private static final String GROUPS = "identity/group/name/";
+  private static final String ENTITIES = "identity/entity/name/";
+  private static final String SECRET = "secret/payroll";
+
+  @AutoClose private static OperatedCluster vault;
+  private static String userpass;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    userpass = vault.enable("auth/userpass", "userpass");
+    vault.enable("secret", "kv1");
+    vault.write(SECRET, "{'value':'1'}");
+    for (String capability : List.of("read", "deny")) {
+      String rule = "path \"%s\" { capabilities = [\"%s\"] }".formatted(SECRET, capability);
+      vault.admin().post("sys/policies/acl/" + capability, Json.of("policy", rule));
+    }
+  }
+
+  @Test
+  void revertListsACreatedGroupThatItUnlinks() {
+    String team = group("team", "read", user("ann"), "");
+    group("division", "default", "", team);
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "team");
+    vault.write(GROUPS + "division", "{'metadata':{'edited':'later'}}");
+    PrintedCommand command = mistake(snapshot, GROUPS + "team", GROUPS + "division");
+
+    JsonPlan revert = revert(command, 0);
+
+    assertThat(revert.changes()).containsEntry(GROUPS + "team", "update");
+    assertThat(revert.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + "team");
+    assertThat(revert.notices())
+        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + "team")));
+    assertThat(mayRead("ann")).isTrue();
+  }
+
+  @Test
+  void revertWarnsIfAMemberLeavesADenialAndDeletingTheCreatedGroupEndsTheAccess() {
+    String bob = user("bob");
+    group("readers", "read", bob, "");
+    group("barred", "deny", bob, "");
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "readers");
+    vault.write(GROUPS + "barred", "{'member_entity_ids':[]}");
+    PrintedCommand command = mistake(snapshot, GROUPS + "readers", GROUPS + "barred");
+    assertThat(mayRead("bob")).isFalse();
+
+    String screen = output(vault.paste(command, "--confirm", "127.0.0.1"), 0);
+
+    assertThat(screen)
+        .containsPattern("Warning: .*" + GROUPS + "readers")
+        .containsPattern("Undone.* can still grant access");
+    assertThat(mayRead("bob")).isTrue();
+    vault.delete(GROUPS + "readers");
+    assertThat(mayRead("bob")).isFalse();
+  }
+
+  @Test
+  void revertDropsItsRunsLinksToTheIdentitiesThatItRemoves() {
+    String crew = group("crew", "deny", vault.identity("entity", "carol", "{}"), "");
+    group("fleet", "read", "", crew);
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "crew", GROUPS + "fleet", ENTITIES + "carol");
+    String newCarol = vault.identity("entity", "carol", "{'policies':'new'}");
+    String newFleet = group("fleet", "new", "", "");
+
+    JsonPlan revert =
+        revert(
+            mistake(snapshot, "--exact", GROUPS + "crew", GROUPS + "fleet", ENTITIES + "carol"), 0);
+
+    assertThat(revert.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + "crew");
+    assertThat(vault.id("entity", "carol")).isEqualTo(newCarol);
+    assertThat(vault.id("group", "fleet")).isEqualTo(newFleet);
+    assertThat(Json.texts(vault.read(GROUPS + "crew"), "member_entity_ids")).isEmpty();
+    assertThat(Json.texts(vault.read(GROUPS + "crew"), "parent_group_ids")).isEmpty();
+  }
+
+  @Test
+  void revertRemovesADenyingParentOnlyAfterItsCreatedSubgroup() {
+    group("contractors", "deny", "", group("agency", "read", user("dave"), ""));
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "agency", GROUPS + "contractors");
+    String replacement = group("contractors", "new", "", "");
+    PrintedCommand command =
+        mistake(snapshot, "--exact", GROUPS + "agency", GROUPS + "contractors");
+
+    assertThat(output(vault.paste(command, "--dry-run"), 3)).contains("loses its deny rules");
+    assertThat(revert(command, 3).notes(GROUPS + "contractors"))
+        .contains(Problem.ID_IN_USE.about(new FullPath(GROUPS + "agency")));
+    assertThat(mayRead("dave")).isFalse();
+
+    vault.delete(GROUPS + "agency");
+    assertThat(revert(command, 0).skipped(Skip.Category.ADDED)).isEmpty();
+    assertThat(vault.id("group", "contractors")).isEqualTo(replacement);
+    assertThat(mayRead("dave")).isFalse();
+  }
+
+  @Test
+  void warningNamesARecreatedGroupThatALaterEditKeeps() {
+    group("audit", "read", "", "");
+    group("guests", "deny", user("gus"), "");
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "audit");
+    group("audit", "new", "", "");
+    vault.write(GROUPS + "guests", "{'member_entity_ids':[]}");
+    PrintedCommand command = mistake(snapshot, "--exact", GROUPS + "audit", GROUPS + "guests");
+    vault.write(GROUPS + "audit", "{'metadata':{'edited':'later'}}");
+
+    assertThat(revert(command, 3).notices())
+        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + "audit")));
+  }
+
+  @Test
+  void undoShowsRegainedSubgroupsAndAppliesASavedPlanThatLacksThem() throws IOException {
+    group("admins", "read", "", group("oncall", "default", user("erin"), ""));
+    String[] period = vault.around(() -> vault.delete(GROUPS + "admins"));
+    Path file = vault.file("plan.json");
+
+    assertThat(output(vault.undo(period[0], period[1], "--out=" + file), 0))
+        .contains("regains subgroups: oncall");
+
+    JsonPlan saved = JsonPlan.parse(Files.readString(file));
+    assertThat(
+            saved
+                .change(GROUPS + "admins")
+                .getAsJsonArray("notes")
+                .asList()
+                .removeIf(note -> note.toString().contains("regains-subgroups")))
+        .isTrue();
+    Files.writeString(file, saved.json().toString());
+    output(vault.undo("--plan=" + file), 0);
+    assertThat(mayRead("erin")).isTrue();
+  }
+
+  @Test
+  void recoverNamesASubgroupThatACycleKeepsOut() {
+    String inner = group("inner", "default", user("fay"), "");
+    String outer = group("outer", "default", "", group("middle", "read", "", inner));
+    String snapshot = vault.snapshot();
+    vault.write(GROUPS + "middle", "{'member_group_ids':[]}");
+    vault.write(GROUPS + "inner", "{'member_group_ids':'%s'}", outer);
+    String note = "membership cycle: " + GROUPS + "inner";
+
+    assertThat(output(vault.recover(snapshot, GROUPS + "middle"), 0)).contains(note);
+    vault.write(GROUPS + "middle", "{'policies':'other'}");
+    assertThat(output(vault.recover(snapshot, GROUPS + "middle", "--overwrite"), 0)).contains(note);
+    assertThat(mayRead("fay")).isFalse();
+
+    vault.write(GROUPS + "inner", "{'member_group_ids':[]}");
+    output(vault.recover(snapshot, GROUPS + "middle", "--overwrite"), 0);
+    assertThat(mayRead("fay")).isTrue();
+  }
+
+  /** Recovers from the snapshot, and returns the command that reverts that run. */
+  private static PrintedCommand mistake(String snapshot, String... arguments) {
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--overwrite", "--json"))
+            .toArray(String[]::new);
+    return PrintedCommand.reverting(JsonPlan.of(vault.recover(snapshot, all), 0)).orElseThrow();
+  }
+
+  private static JsonPlan revert(PrintedCommand command, int exitCode) {
+    return JsonPlan.of(vault.paste(command, "--confirm", "127.0.0.1", "--json"), exitCode);
+  }
+
+  /** Returns the ID of a new group. The IDs of its member and subgroup may be empty. */
+  private static String group(String name, String policy, String member, String subgroup) {
+    return vault.identity(
+        "group",
+        name,
+        "{'policies':'%s','member_entity_ids':'%s','member_group_ids':'%s'}",
+        policy,
+        member,
+        subgroup);
+  }
+
+  /** Returns the ID of a new user's entity. */
+  private static String user(String name) {
+    vault.write("auth/userpass/users/" + name, "{'password':'p'}");
+    String entity = vault.identity("entity", name, "{}");
+    vault.alias(entity, userpass, name);
+    return entity;
+  }
+
+  private static boolean mayRead(String user) {
+    JsonObject login = vault.logIn("auth/userpass/login/" + user, "{'password':'p'}");
+    return vault.mayRead(login, SECRET);
+  }
+}
