@@ -336,7 +336,9 @@ final class SavedPlanCheckTest {
     Plan skipped = skipping("a", Category.OMITTED, omission.note());
 
     assertThat(outdated(plan(update("a")), skipped).isEmpty())
-        .isEqualTo(omission == Omission.ADDED || omission == Omission.UNREADABLE_LIMITS);
+        .isEqualTo(
+            Set.of(Omission.ADDED, Omission.UNREADABLE_LIMITS, Omission.CYCLIC_SUBGROUPS)
+                .contains(omission));
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();
   }
 
