@@ -35,18 +35,22 @@ final class MissingFieldsHint {
       return List.of();
     }
     String paths = Problems.firstOf(secrets.stream().map(suggest::path).toList(), ", ");
-    String text;
-    if (secrets.size() > 1) {
-      text =
-          "To add only the missing fields of %s, and keep their current values, exclude them here, and recover one at a time. Type m at the prompt after you %s";
-    } else if (plan.changes().size() > 1) {
-      text =
-          "To add only the missing fields of %s, and keep its current values, exclude it here. Type m at the prompt after you %s";
-    } else {
-      text =
-          "To add only the missing fields of %s, and keep its current values, don't apply this plan. Type m at the prompt after you %s";
+    String instead = "don't apply this plan";
+    if (plan.changes().size() > 1) {
+      instead =
+          secrets.size() > 1 ? "exclude them here, and recover one at a time" : "exclude it here";
     }
-    return List.of(Hint.ofPlan(text.formatted(paths, suggest.recoverAlone(secrets.getFirst()))));
+    String how =
+        suggest
+            .recoverAlone(secrets.getFirst())
+            .map("Run this, and type m at its prompt:"::concat)
+            .orElse(
+                "Run 'recover' with the secret's path in the snapshot and %s, and type m at its prompt."
+                    .formatted(suggest.snapshotOption()));
+    return List.of(
+        Hint.ofPlan(
+            "To add only the missing fields of %s, and keep the current values, %s. %s"
+                .formatted(paths, instead, how)));
   }
 
   /** Other items have sensitive fields too, but only a KV secret's can be chosen. */

@@ -977,7 +977,7 @@ final class RevertIT {
 
     Result run = vault.recover(from, entity, group, "sys/policies/acl/" + name, "--overwrite");
 
-    assertThat(revert(run, 0)).contains("more access to what the run created: " + entity + ".");
+    assertThat(revert(run, 0)).contains("but keeps what the run created: " + entity + ".");
   }
 
   /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */

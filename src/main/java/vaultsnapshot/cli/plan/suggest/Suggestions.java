@@ -163,18 +163,14 @@ public record Suggestions(
   }
 
   /**
-   * Returns the end of a sentence that says how to recover one secret without any options, because
-   * only then does the prompt offer its fields.
+   * Returns a {@code recover} of one secret without options, some of which hide the choice of
+   * fields.
    */
-  public String recoverAlone(FullPath secret) {
+  public Optional<String> recoverAlone(FullPath secret) {
     return command(own ->
-            own.recoverItems(List.of(secret))
-                .map(SuggestedRecover.class::cast)
-                .map(SuggestedRecover::withoutOptions))
-        .map("run:"::concat)
-        .orElse(
-            "run 'recover' for the path that the secret has in the snapshot, with "
-                + snapshotOption());
+        own.recoverItems(List.of(secret))
+            .map(SuggestedRecover.class::cast)
+            .map(SuggestedRecover::withoutOptions));
   }
 
   public String recoverItems(List<FullPath> items, Flag... flags) {
