@@ -4,7 +4,6 @@ import java.util.List;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
@@ -34,23 +33,21 @@ final class MissingFieldsHint {
         || plan.notices().contains(Notice.REVERTS_RUN.note())) {
       return List.of();
     }
-    String paths = Problems.firstOf(secrets.stream().map(suggest::path).toList(), ", ");
-    String instead = "don't apply this plan";
-    if (plan.changes().size() > 1) {
-      instead =
-          secrets.size() > 1 ? "exclude them here, and recover one at a time" : "exclude it here";
-    }
+    // Name only one path, because a shortened plan has to make room for the hint.
+    FullPath first = secrets.getFirst();
+    String others = secrets.size() > 1 ? " (and %d more)".formatted(secrets.size() - 1) : "";
+    String step = plan.changes().size() > 1 ? ", exclude the secret," : " instead,";
     String how =
         suggest
-            .recoverAlone(secrets.getFirst())
-            .map("Run this, and type m at its prompt:"::concat)
+            .recoverAlone(first)
+            .map("run this, and type m:"::concat)
             .orElse(
-                "Run 'recover' with the secret's path in the snapshot and %s, and type m at its prompt."
+                "run 'recover' with its path in the snapshot and %s, and type m."
                     .formatted(suggest.snapshotOption()));
     return List.of(
         Hint.ofPlan(
-            "To add only the missing fields of %s, and keep the current values, %s. %s"
-                .formatted(paths, instead, how)));
+            "This also replaces current values in %s%s. To add only the missing fields%s %s"
+                .formatted(suggest.path(first), others, step, how)));
   }
 
   /** Other items have sensitive fields too, but only a KV secret's can be chosen. */

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
@@ -24,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
 /** Lists a KV secret's versions without their values, and asks which to recover. */
 final class VersionPicker {
-  private static final int WIDTH_BEFORE_CHANGES = "VERSION  2027-01-02 13:41:07  ".length();
+  private static final String FIRST_COLUMNS = "VERSION  YYYY-MM-DD hh:mm:ss  ";
 
   private final CommandContext context;
   private final SecretHistory history;
@@ -146,10 +147,11 @@ final class VersionPicker {
 
   /** Breaks only between phrases, because a field must stay on the line of its sign. */
   private List<String> wrap(List<String> phrases) {
-    int room = context.layouts().out().window().columns() - WIDTH_BEFORE_CHANGES;
+    Layout.Window window = context.layouts().out().window();
     List<String> lines = new ArrayList<>();
     for (String phrase : phrases) {
-      boolean fits = !lines.isEmpty() && lines.getLast().length() + phrase.length() < room;
+      boolean fits =
+          !lines.isEmpty() && window.rowsOf(FIRST_COLUMNS + lines.getLast() + " " + phrase) == 1;
       lines.add(fits ? lines.removeLast() + " " + phrase : phrase);
     }
     return lines;

@@ -51,6 +51,10 @@ public record UndoSelection(
         namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
   }
 
+  public UndoSelection withoutExclusions() {
+    return new UndoSelection(namespace, paths, lines, Set.of(), oldCredentials, Set.of());
+  }
+
   /**
    * Returns this selection with further items marked as impossible to write, so that the merge
    * skips them.

@@ -45,6 +45,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -423,22 +424,33 @@ public final class Incident {
    * Returns the paths of the selected items that the incident created. An undo doesn't delete them.
    */
   private List<FullPath> added(UndoSelection selection, ClusterState now) {
-    Set<FullPath> gone = identitiesDeletedSince(now);
+    // What a run created can still grant access if it is excluded from the revert.
+    UndoSelection listed = mode.revertsRun() ? selection.withoutExclusions() : selection;
+    Map<FullPath, Optional<FullPath>> identities = currentPathsOfIdentities(now);
     return changes.stream()
         .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
-        .filter(path -> selection.wants(ItemRef.of("", path)) && !gone.contains(path))
+        .filter(path -> listed.wants(ItemRef.of("", path)))
+        .flatMap(path -> identities.getOrDefault(path, Optional.of(path)).stream())
         .toList();
   }
 
-  private Set<FullPath> identitiesDeletedSince(ClusterState now) {
-    Set<FullPath> paths = new HashSet<>();
+  /**
+   * Maps the path of each entity and group after the incident to its current path, which is empty
+   * if it was deleted and not recreated.
+   */
+  private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities(ClusterState now) {
+    Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
     for (MountState mount : after.mounts().values()) {
+      IdentityStore current = now.identitiesIn(mount.folder());
       for (Identity identity : after.identitiesIn(mount.folder()).all()) {
-        if (now.identitiesIn(mount.folder()).get(identity.id()).isEmpty()) {
-          paths.add(mount.path().resolve(identity.path()));
-        }
+        paths.put(
+            mount.path().resolve(identity.path()),
+            current
+                .get(identity.id())
+                .or(() -> current.namesakeOf(identity))
+                .map(found -> mount.path().resolve(found.path())));
       }
     }
     return paths;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.recover.OperatedCluster;
@@ -136,6 +137,32 @@ final class NestedGroupsIT {
 
     assertThat(revert(command, 3).notices())
         .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + "audit")));
+  }
+
+  @Test
+  void createdGroupIsStillListedIfItIsExcludedRenamedOrRecreated() {
+    group("desk", "read", "", "");
+    group("floor", "deny", "", "");
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "desk");
+    vault.write(GROUPS + "floor", "{'policies':'new'}");
+    PrintedCommand command = mistake(snapshot, GROUPS + "desk", GROUPS + "floor").asJsonDryRun();
+
+    assertKeeps(vault.paste(command, "--exclude", GROUPS + "desk"), "desk");
+
+    vault.write("identity/group/id/" + vault.id("group", "desk"), "{'name':'table'}");
+    assertKeeps(vault.paste(command), "table");
+
+    vault.delete(GROUPS + "table");
+    group("desk", "read", "", "");
+    assertKeeps(vault.paste(command), "desk");
+  }
+
+  private static void assertKeeps(Result revert, String group) {
+    JsonPlan plan = JsonPlan.of(revert, 0);
+    assertThat(plan.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + group);
+    assertThat(plan.notices())
+        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + group)));
   }
 
   @Test

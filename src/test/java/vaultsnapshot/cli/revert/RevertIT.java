@@ -359,7 +359,7 @@ final class RevertIT {
         .containsExactly("kv/a");
     assertThat(revert)
         .contains("stays in identity/group/name/guests")
-        .doesNotContain("more access");
+        .contains("but keeps what the run created: identity/entity/name/leaver.");
 
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }

@@ -39,7 +39,7 @@ final class FieldsAndVersionsIT {
   /** Stands for the unseal keys among the answers. */
   private static final String KEYS = "KEYS";
 
-  private static final String HINT = "To add only the missing fields of ";
+  private static final String HINT = "This also replaces current values in ";
   private static final String BEFORE = " --snapshot 2h";
   private static final String OLD =
       "{'username':'VALUE-u','host':'VALUE-h','password':'VALUE-old'}";
@@ -223,8 +223,8 @@ final class FieldsAndVersionsIT {
 
     assertThat(screen.lines().filter(line -> line.contains(HINT)))
         .satisfiesExactly(
-            both -> assertThat(both).contains("secret/two/a, secret/two/b,"),
-            rest -> assertThat(rest).contains(HINT + "secret/two/b,"));
+            both -> assertThat(both).contains("secret/two/a (and 1 more)."),
+            rest -> assertThat(rest).contains(HINT + "secret/two/b."));
   }
 
   @Test

@@ -287,6 +287,16 @@ final class NextStepsIT {
   }
 
   @Test
+  void recipeForADownloadShowsTheWholeKeyOnANarrowTerminal() throws Exception {
+    String list =
+        Page.read("docs/recover/get-data-back.md")
+            .section("Download a snapshot")
+            .inlineCode("./vault-snapshot list");
+
+    assertThat(cluster.type("stty cols 80; " + list.replace("./", ""))).contains(cluster.key(4));
+  }
+
+  @Test
   void recipeForOneFieldKeepsLineBreaksAndTypes() throws Exception {
     cluster.put("app/db", "later");
     String recipe =
