@@ -86,7 +86,7 @@ final class ReplaceKeysIT {
   }
 
   private void rotate(KeyedCluster cluster) throws Exception {
-    cluster.type(page.section("Steps").command("vault"), _ -> "");
+    cluster.type(page.section("Steps").command("vault operator"), _ -> "");
   }
 
   private void replaceKeys(KeyedCluster cluster, String seal) throws Exception {
