@@ -24,6 +24,7 @@ final class RunbooksTest {
     assertThat(copies).isNotEmpty();
     for (MatchResult copy : copies) {
       assertThat(Page.read("docs/outage/" + copy.group(1)).commandBlocks())
+          .as("the blocks of " + copy.group(1))
           .contains(new Page(copy.group(2)).commands());
     }
   }

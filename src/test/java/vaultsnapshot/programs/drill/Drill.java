@@ -268,10 +268,13 @@ public final class Drill implements AutoCloseable {
     BaoApi attacker = admin().withToken(planted.get("client_token").getAsString());
     writeAll(WRONG);
     String output = "";
-    for (String block : steps(ATTACK)) {
+    for (String block : new Runbooks(Set.of()).steps(Runbooks.ATTACK, 3, 8)) {
+      if (block.contains("LEASE_ID") || block.contains("role/snapshot")) {
+        // RunbookChainsIT has the leases and the backup function that these commands need.
+        continue;
+      }
       if (block.contains("ACCESSOR")) {
         assertThat(output).as("the list of root tokens").contains(accessor);
-        walked.add(block);
       }
       output = walk(List.of(block.replace("ACCESSOR", accessor)));
     }
@@ -317,7 +320,8 @@ public final class Drill implements AutoCloseable {
     pages.add(RESTORE);
     // These pages need clusters of their own.
     pages.removeAll(
-        List.of(KMS_KEY_LOST, "docs/outage/replace-keys.md", "docs/outage/upgrade-failed.md"));
+        List.of(
+            ATTACK, KMS_KEY_LOST, "docs/outage/replace-keys.md", "docs/outage/upgrade-failed.md"));
     // The rest of that page needs a stack, so DeployIT follows it.
     pages.remove(REGION_LOST);
     assertThat(steps(REGION_LOST)).isSubsetOf(walked);
@@ -340,7 +344,7 @@ public final class Drill implements AutoCloseable {
             () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
       }
       output = host.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
-      if (block.contains("vault-snapshot restore")) {
+      if (block.contains("vault-snapshot restore") && restores(block)) {
         checkRestore(output);
         repair = output.lines().filter(Drill::isRepair).findFirst().orElse("");
       }
@@ -385,7 +389,7 @@ public final class Drill implements AutoCloseable {
   }
 
   private static boolean restores(String block) {
-    return block.contains(" restore ");
+    return block.contains(" restore ") && !block.contains("--dry-run");
   }
 
   private static boolean isSettled(LocalNode node) {

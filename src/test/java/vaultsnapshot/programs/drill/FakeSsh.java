@@ -25,6 +25,7 @@ final class FakeSsh implements AutoCloseable {
     [ "$1" = -n ] && shift
     number=${1#vault-} && number=${number%%%%.*}
     sudo() { "$@"; }
+    nft() { :; } # The nodes share this machine's firewall, which must not change.
     systemctl() { curl -sSf http://127.0.0.1:%d/$number/$1; }
     command=${2//\\/opt\\/vault\\/data/%s/node$number/data}
     eval "${command//-o vault -g vault/}"

@@ -124,6 +124,9 @@ final class Operator {
     if (line.endsWith("(will be hidden): ")) {
       return line.contains("Token") ? token : keys.get(typedKeys++ % keys.size());
     }
+    if (line.endsWith("Database password: ")) {
+      return Applications.PASSWORD;
+    }
     if (line.endsWith("[y/N] ")) {
       return "y";
     }

@@ -26,7 +26,7 @@ final class Outage implements AutoCloseable {
   final RecoveryHost host;
   final Operator operator;
 
-  private final Instant afterSnapshot;
+  private Instant afterSnapshot;
   private String function = "";
   private String lastScreen = "";
   private String restoreScreen = "";
@@ -54,6 +54,12 @@ final class Outage implements AutoCloseable {
         vault secrets enable transit
         vault-snapshot snapshot
         """);
+    afterSnapshot = Instant.now();
+  }
+
+  /** Takes another snapshot, which the pages' example timestamp selects from now on. */
+  void takeSnapshot() throws IOException, InterruptedException {
+    operator.type("vault-snapshot snapshot");
     afterSnapshot = Instant.now();
   }
 
@@ -160,6 +166,10 @@ final class Outage implements AutoCloseable {
           .map(accessor -> block.replace("ACCESSOR", accessor))
           .collect(Collectors.joining());
     }
+    return withSnapshotTime(block);
+  }
+
+  String withSnapshotTime(String block) {
     return block.replace("2026-12-17T06:00:00Z", afterSnapshot.toString());
   }
 

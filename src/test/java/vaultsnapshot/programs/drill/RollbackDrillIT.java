@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +31,7 @@ final class RollbackDrillIT {
   private static final String STEPS = "outage/upgrade-failed.md#steps";
   private static final String REFUSED = "outage/upgrade-failed.md#if-recover-refuses-an-item";
   private static final String KEEP = "operate/retention.md#keep-a-snapshot";
-  private static final Pattern LISTED_ID = Pattern.compile("(?m)^ {14}(\\S+)$");
+
   private static final JsonObject LATER = Json.of("password", RetiredKeys.NEW_SECRET);
 
   private Outage outage;
@@ -82,7 +81,6 @@ final class RollbackDrillIT {
             Set.of(
                 REFUSED,
                 "outage/replace-keys.md#suspend-backups",
-                "outage/attack.md#steps",
                 "setup/login.md#rotate-the-credentials",
                 Runbooks.REPLACE_KEYS,
                 Runbooks.SEAL_COMMANDS,
@@ -212,8 +210,7 @@ final class RollbackDrillIT {
     assertThat(plan)
         .containsSubsequence("\nKeys ", "transit/keys/orders", "transit/keys/payments")
         .containsSubsequence("\nPasswords ", "database/config/main", "database/static-roles/app");
-    String orphaned = plan.replaceFirst("(?s).*\nOrphaned(.*?)\n\\S.*", "$1");
-    List<String> ids = LISTED_ID.matcher(orphaned).results().map(line -> line.group(1)).toList();
+    List<String> ids = ListedLeases.inRow("Orphaned", plan).toList();
     assertThat(ids).as("the operator's own token").anyMatch(id -> id.startsWith("auth/token/"));
 
     for (String id : ids) {

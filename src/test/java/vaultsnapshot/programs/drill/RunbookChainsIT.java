@@ -1,6 +1,7 @@
 package vaultsnapshot.programs.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.programs.drill.Runbooks.ATTACK;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
 
 /**
@@ -29,7 +31,6 @@ import vaultsnapshot.support.servers.Product;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class RunbookChainsIT {
-  private static final String ATTACK = "outage/attack.md#steps";
   private static final String AFTER_RESTORE = "recover/restore.md#after-the-restore";
   private static final String AFTER_REBUILD = "outage/cluster-lost.md#after-the-restore";
   private static final String SPARE_KEY = "setup/spare-key.md#create-and-test-the-key";
@@ -55,7 +56,6 @@ final class RunbookChainsIT {
         new Runbooks(
             Set.of(
                 SUSPEND,
-                ATTACK,
                 ROTATE,
                 Runbooks.REPLACE_KEYS,
                 Runbooks.SEAL_COMMANDS,
@@ -96,37 +96,65 @@ final class RunbookChainsIT {
 
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("product")
-  void attackThenClusterLost(Product product) throws Exception {
-    Runbooks pages =
-        new Runbooks(
-            Set.of(
-                SUSPEND,
-                "outage/cluster-lost.md#steps",
-                AFTER_RESTORE,
-                AFTER_REBUILD,
-                ROTATE,
-                Runbooks.REPLACE_KEYS,
-                Runbooks.SEAL_COMMANDS,
-                Runbooks.DESTROY_SECRET_IDS));
-    String[] introduction =
-        Runbooks.text("outage/attack.md#after-an-attack")
-            .split("If the attacker reached the hosts", 2);
-    try (Outage outage = new Outage(product)) {
-      RetiredKeys retired = new RetiredKeys(outage);
-      String stolenToken = outage.operator.token();
-      outage.deploy();
-      outage.follow(outage.account.withPolicy("Outage procedures"));
+  void attackOnIntactHostsNeedsNoOtherPage(Product product) throws Exception {
+    Runbooks page = new Runbooks(Set.of());
+    try (Outage outage = new Outage(product);
+        PostgresServer database = PostgresServer.start()) {
+      Attack attack = new Attack(outage, database);
 
-      outage.follow(pages.commandsIn(ATTACK, introduction[0]));
-      outage.follow(pages.steps(ATTACK, 1, 2));
-      follow(outage, retired, pages.commandsIn(ATTACK, introduction[1]));
-      follow(outage, retired, pages.steps(ATTACK, 4, 7));
-      outage.follow(outage.printedByRestore("put-object-tagging"));
+      attack.follow(page.steps(ATTACK, 1, 8));
+      attack.assertOnlyOwnTokenWorks();
+      attack.follow(page.steps(ATTACK, 9, 12));
+      attack.repair(outage.printedByRestore("vault-snapshot recover"));
+      attack.follow(page.steps(ATTACK, 13, 17));
+
+      attack.assertRepaired();
+      attack.assertRepelled();
+      attack.revokeRootToken();
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("product")
+  void wrongRestoreAfterAnAttackIsRolledBackAndRepeated(Product product) throws Exception {
+    Runbooks page = new Runbooks(Set.of());
+    try (Outage outage = new Outage(product);
+        PostgresServer database = PostgresServer.start()) {
+      Attack attack = new Attack(outage, database);
+      attack.follow(page.steps(ATTACK, 1, 7));
+      String rollback = outage.printedByRestore("vault-snapshot restore s3:");
+
+      attack.follow(withoutBackup(rollback.lines().distinct().toList()));
+      attack.follow(page.steps(ATTACK, 7, 7));
+      assertThat(outage.operator.api().statusOf("sys/policies/acl/planted")).contains(200);
+      attack.follow(withoutBackup(page.steps(ATTACK, 3, 8)));
 
       outage.assertRestored();
-      assertThat(outage.operator.api().withToken(stolenToken).statusOf("auth/token/lookup-self"))
-          .contains(403);
-      assertSafeBackupsResume(outage, retired);
+      attack.assertOnlyOwnTokenWorks();
+      assertThat(outage.operator.type("vault-snapshot list"))
+          .containsOnlyOnce("before-restore.snap");
+    }
+  }
+
+  private static List<String> withoutBackup(List<String> blocks) {
+    return blocks.stream()
+        .map(block -> block.replace("vault-snapshot restore", "vault-snapshot restore --no-backup"))
+        .toList();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("product")
+  void attackThenClusterLost(Product product) throws Exception {
+    Runbooks pages = new Runbooks(Set.of(ATTACK, "outage/cluster-lost.md#steps"));
+    try (Outage outage = new Outage(product);
+        PostgresServer database = PostgresServer.start()) {
+      Attack attack = new Attack(outage, database);
+
+      attack.follow(pages.section("outage/attack.md#if-you-must-rebuild"));
+      outage.follow(outage.printedByRestore("put-object-tagging"));
+
+      attack.assertRepelled();
+      attack.revokeRootToken();
     }
   }
 

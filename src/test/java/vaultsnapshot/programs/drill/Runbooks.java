@@ -21,6 +21,7 @@ import vaultsnapshot.support.servers.Product;
  * to {@code docs}.
  */
 final class Runbooks {
+  static final String ATTACK = "outage/attack.md#steps";
   static final String REPLACE_KEYS = "outage/replace-keys.md#steps";
   static final String SEAL_COMMANDS = "outage/replace-keys.md#commands-for-each-seal";
   static final String DESTROY_SECRET_IDS = "setup/login.md#destroy-all-secret-ids";
@@ -46,13 +47,16 @@ final class Runbooks {
     return commandsIn(target, text(target));
   }
 
+  /** Returns the commands of these steps, which are numbered headings or else list items. */
   List<String> steps(String target, int first, int last) throws IOException {
-    List<String> steps = List.of(text(target).split("(?m)^(?=\\d+\\. )", -1));
+    String text = text(target);
+    String prefix = text.contains("\n### 1. ") ? "### " : "";
+    List<String> steps = List.of(text.split("(?m)^(?=" + prefix + "\\d+\\. )", -1));
     return commandsIn(target, String.join("", steps.subList(first, last + 1)));
   }
 
   /** Returns the commands of a part of the section at {@code target}. */
-  List<String> commandsIn(String target, String text) throws IOException {
+  private List<String> commandsIn(String target, String text) throws IOException {
     open.add(target);
     List<String> commands = new ArrayList<>();
     for (MatchResult found : INSTRUCTION.matcher(text).results().toList()) {
@@ -82,6 +86,8 @@ final class Runbooks {
           target, first, range.group(2) == null ? first : Integer.parseInt(range.group(2)));
     }
     return switch (target) {
+      // Cluster lost mentions this page without sending the reader there.
+      case ATTACK -> List.of();
       case DESTROY_SECRET_IDS -> List.of(destroySecretIds());
       case SEAL_COMMANDS -> {
         String product = Product.chosen() == Product.VAULT ? "Vault" : "OpenBao";
@@ -99,18 +105,18 @@ final class Runbooks {
             section.inlineCode("vault write").replace("ACCESSOR", "$accessor"));
   }
 
-  /** Returns a link's target. A link to a whole page leads to its steps. */
+  /** Returns a link's target. A link to a whole page, or to one step, leads to "Steps". */
   private static String resolve(String source, MatchResult link) {
     Path page = Path.of(source.replaceFirst("#.*", ""));
     String file = link.group("file");
     String anchor = link.group("anchor");
     return (file.isEmpty() ? page : page.resolveSibling(file).normalize())
         + "#"
-        + (anchor.isEmpty() ? "steps" : anchor);
+        + (anchor.isEmpty() || anchor.matches("\\d+-.*") ? "steps" : anchor);
   }
 
   static String text(String target) throws IOException {
-    return Stream.of(page(target).text().split("(?m)^#+ ", -1))
+    return Stream.of(page(target).text().split("(?m)^#+ (?!\\d+\\. )", -1))
         .filter(section -> target.endsWith("#" + anchor(section)))
         .findFirst()
         .orElseThrow(() -> new AssertionError("No section " + target));
