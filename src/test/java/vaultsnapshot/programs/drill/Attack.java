@@ -19,6 +19,8 @@ import vaultsnapshot.support.servers.Waiting;
 
 /** A compromised cluster, and an operator who does what the text around attack.md's blocks says. */
 final class Attack {
+  private static final String WEAKENED_KEY = "transit/keys/weakened";
+
   private final Outage outage;
   private final Operator operator;
   private final PostgresServer database;
@@ -41,6 +43,7 @@ final class Attack {
     BaoApi admin = operator.api();
     applications = new Applications(database, admin);
     admin.post("transit/keys/payments");
+    admin.post(WEAKENED_KEY);
     admin.post(
         "database/roles/user",
         Json.of(
@@ -58,6 +61,8 @@ final class Attack {
     admin.post("transit/keys/payments/config", Json.of("deletion_allowed", true));
     admin.delete("transit/keys/payments");
     payment = admin.post("transit/encrypt/payments", Json.of("plaintext", "cGFpZA==")).data();
+    admin.post(WEAKENED_KEY + "/rotate");
+    admin.post(WEAKENED_KEY + "/config", Json.of("exportable", true));
     newerUser = admin.get("database/creds/user").data();
     stolenTokens.add(newToken(admin, "root"));
     new BaoSetup(admin).policy("planted", "path \"*\" { capabilities = [\"read\"] }");
@@ -128,11 +133,11 @@ final class Attack {
     assertThat(outage.runSchedule()).as("a backup under the exposed keys").isFalse();
   }
 
-  /** Previews and runs the {@code recover} commands that {@code restore} printed. */
+  /** Runs the printed repair commands, without passwords and keys that were made exportable. */
   void repair(String commands) throws Exception {
-    for (String command : commands.lines().toList()) {
-      operator.type(command + " --dry-run");
-      operator.type(command);
+    for (String command : commands.replaceAll(" database/\\S+", "").lines().toList()) {
+      String preview = operator.type(command + " --dry-run");
+      operator.type(preview.contains("exportable") ? command.replace(WEAKENED_KEY, "") : command);
     }
   }
 
@@ -155,6 +160,7 @@ final class Attack {
     outage.assertRestored();
     BaoApi admin = operator.api();
     assertThat(admin.statusOf("sys/policies/acl/planted")).contains(404);
+    assertThat(admin.get(WEAKENED_KEY).data().get("exportable").getAsBoolean()).isFalse();
     assertThat(stolenTokens).map(admin::withToken).map(Attack::statusOf).containsOnly(403);
     for (JsonObject login : stolenLogins) {
       assertThat(admin.call("POST", "auth/approle/login", Optional.of(login)).status())
