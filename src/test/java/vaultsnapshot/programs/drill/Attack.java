@@ -109,15 +109,17 @@ final class Attack {
           block.replaceFirst("logs tail (\\S+).*", "logs filter-log-events --log-group-name $1"));
     }
     if (block.contains("vault secrets list")) {
-      // OpenBao's standbys serve reads before the election is over.
-      BaoApi first = outage.cluster.nodes().getFirst().api().withToken(operator.token());
-      Waiting.until(
-          "an active node",
-          Duration.ofMinutes(2),
-          () ->
-              first.call("POST", "cubbyhole/probe", Optional.of(Json.of("a", 1))).status() == 204);
+      awaitElection(outage.cluster.nodes().getFirst().api().withToken(operator.token()));
       assertSuspended();
     }
+  }
+
+  /** Retries a write, because OpenBao's standbys serve reads before the election is over. */
+  static void awaitElection(BaoApi node) {
+    Waiting.until(
+        "an active node",
+        Duration.ofMinutes(2),
+        () -> node.call("POST", "cubbyhole/probe", Optional.of(Json.of("a", 1))).status() == 204);
   }
 
   /** Skips the blocks for auto-unseal and for the other product. */

@@ -275,6 +275,7 @@ public final class Drill implements AutoCloseable {
       }
       if (block.contains("ACCESSOR")) {
         assertThat(output).as("the list of root tokens").contains(accessor);
+        Attack.awaitElection(cluster.nodes().getFirst().api().withToken(token));
       }
       output = walk(List.of(block.replace("ACCESSOR", accessor)));
     }
