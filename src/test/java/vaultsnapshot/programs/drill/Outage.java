@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
 
 /** A cluster of three nodes with one snapshot, and an operator who adapts the pages' examples. */
 final class Outage implements AutoCloseable {
@@ -186,7 +188,11 @@ final class Outage implements AutoCloseable {
   }
 
   void assertRestored() throws IOException {
-    assertThat(cluster.nodes()).allMatch(LocalNode::isUnsealed);
+    // A standby can fail its health check just after an election.
+    Waiting.until(
+        "healthy nodes",
+        Duration.ofMinutes(1),
+        () -> cluster.nodes().stream().allMatch(LocalNode::isUnsealed));
     assertThat(new KvStore(operator.api(), "kv").read("old"))
         .contains(Map.of("password", OLD_SECRET));
   }
