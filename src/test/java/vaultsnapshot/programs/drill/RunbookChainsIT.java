@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -181,7 +182,10 @@ final class RunbookChainsIT {
       }
 
       outage.follow(outage.account.withPolicy("`list` on a replica"));
-      outage.follow(pages.section("outage/region-lost.md#steps"));
+      List<String> steps = new ArrayList<>(pages.section("outage/region-lost.md#steps"));
+      // Step 5 says to skip the post-restore steps' test of the lost function.
+      steps.remove("vault-snapshot backup");
+      outage.follow(steps);
       outage.assertRestored();
 
       outage.follow(outage.account.asAdministrator() + "\ncd project");
