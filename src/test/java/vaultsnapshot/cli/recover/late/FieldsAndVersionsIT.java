@@ -424,7 +424,7 @@ final class FieldsAndVersionsIT {
 
     if (vault.read("secret/metadata/authored").toString().contains("created_by")) {
       assertThat(screen)
-          .containsPattern("2  .*by root\n +1  .*by token-deploy\n +s1  .*by token-deploy\n");
+          .containsPattern("2  .*by root:.*\n +1  .*by token-deploy:.*\n +s1  .*by token-deploy:");
     } else {
       assertThat(screen).contains("CHANGES").doesNotContain("by root");
     }
