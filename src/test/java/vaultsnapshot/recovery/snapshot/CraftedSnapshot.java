@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -99,7 +100,12 @@ public final class CraftedSnapshot {
     meta.addProperty("Size", state.size());
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     ArchiveWriter.write(
-        archive, meta.toString(), state.size(), state::writeTo, original.sealKeys()::encrypt);
+        archive,
+        Instant.now(),
+        meta.toString(),
+        state.size(),
+        state::writeTo,
+        original.sealKeys()::encrypt);
     return archive.toByteArray();
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
@@ -43,7 +44,8 @@ public final class ForgedSnapshot {
         (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
     meta.addProperty("Size", state.size());
     try (OutputStream out = Files.newOutputStream(file)) {
-      ArchiveWriter.write(out, meta.toString(), state.size(), state::writeTo, _ -> sealedSums);
+      ArchiveWriter.write(
+          out, Instant.now(), meta.toString(), state.size(), state::writeTo, _ -> sealedSums);
     }
     return file;
   }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,6 +76,7 @@ public final class KvSnapshot {
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
           out,
+          Instant.now(),
           meta.toString(),
           stateBytes,
           state -> {
@@ -127,6 +129,7 @@ public final class KvSnapshot {
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
           out,
+          Instant.now(),
           meta.toString(),
           stateBytes,
           state -> {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,6 +82,7 @@ public final class SyntheticSnapshot {
             .formatted(index, stateBytes);
     ArchiveWriter.write(
         out,
+        Instant.now(),
         meta,
         stateBytes,
         state -> {

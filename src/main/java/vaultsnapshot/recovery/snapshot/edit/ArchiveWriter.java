@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -36,10 +37,12 @@ public final class ArchiveWriter {
   /**
    * Writes an archive and leaves {@code out} open.
    *
+   * @param takenAt when the snapshot was taken, which readers get from the tar headers
    * @param meta the text of meta.json, whose Size must be {@code stateBytes}
    * @param seal encrypts the text of SHA256SUMS
    */
-  public static void write(OutputStream out, String meta, long stateBytes, State state, Sealer seal)
+  public static void write(
+      OutputStream out, Instant takenAt, String meta, long stateBytes, State state, Sealer seal)
       throws IOException {
     // Turn compression off: most entries are encrypted, so compressing them would only take time.
     GZIPOutputStream gzip =
@@ -51,22 +54,23 @@ public final class ArchiveWriter {
 
     byte[] metaBytes = meta.getBytes(StandardCharsets.UTF_8);
     String metaHash =
-        member(gzip, "meta.json", metaBytes.length, member -> member.write(metaBytes));
-    String stateHash = member(gzip, "state.bin", stateBytes, state);
+        member(gzip, takenAt, "meta.json", metaBytes.length, member -> member.write(metaBytes));
+    String stateHash = member(gzip, takenAt, "state.bin", stateBytes, state);
     byte[] sums =
         (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
             .getBytes(StandardCharsets.US_ASCII);
     byte[] sealed = seal.encrypt(sums);
-    member(gzip, "SHA256SUMS", sums.length, member -> member.write(sums));
-    member(gzip, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
+    member(gzip, takenAt, "SHA256SUMS", sums.length, member -> member.write(sums));
+    member(gzip, takenAt, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
     gzip.write(new byte[2 * BLOCK_BYTES]);
     gzip.finish();
   }
 
   /** Writes one file to the tar archive, and returns the SHA-256 of its content. */
-  private static String member(OutputStream out, String name, long sizeBytes, State content)
+  private static String member(
+      OutputStream out, Instant time, String name, long sizeBytes, State content)
       throws IOException {
-    out.write(header(name, sizeBytes));
+    out.write(header(name, sizeBytes, time));
     MessageDigest sha256 = Sha256.newDigest();
     // Buffer the writes, because entries are small, and each write to the digest and to gzip calls
     // native code.
@@ -77,7 +81,7 @@ public final class ArchiveWriter {
     return HexFormat.of().formatHex(sha256.digest());
   }
 
-  private static byte[] header(String name, long sizeBytes) {
+  private static byte[] header(String name, long sizeBytes, Instant time) {
     ByteBuffer header = ByteBuffer.allocate(BLOCK_BYTES);
     put(header, 0, name);
     put(header, 100, "0000600\0");
@@ -89,7 +93,7 @@ public final class ArchiveWriter {
       // The high bit marks a binary (base-256) size.
       header.put(124, (byte) 0x80).putLong(128, sizeBytes);
     }
-    put(header, 136, "%011o\0".formatted(System.currentTimeMillis() / 1000));
+    put(header, 136, "%011o\0".formatted(time.getEpochSecond()));
     put(header, 148, "        ");
     put(header, 156, "0");
     put(header, 257, "ustar\00000");

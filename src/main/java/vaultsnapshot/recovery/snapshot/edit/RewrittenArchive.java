@@ -41,7 +41,7 @@ public final class RewrittenArchive {
   /**
    * Creates an archive with the given storage entries.
    *
-   * @param original the snapshot whose {@code meta.json} is copied into the archive
+   * @param original the snapshot whose time and {@code meta.json} are copied into the archive
    * @param target a snapshot of the cluster that will restore the archive, and whose seal encrypts
    *     the checksums
    * @throws IOException if the original snapshot has content that the CLI doesn't recognize
@@ -135,7 +135,11 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    ArchiveWriter.write(out, meta, stateBytes, content, target.sealKeys()::encrypt);
+    // Keep the server's time, because readers compare it with the times in the records. For
+    // example,
+    // a revert finds the secret IDs that a pause has revived by the time of that pause's backup.
+    ArchiveWriter.write(
+        out, original.takenAt(), meta, stateBytes, content, target.sealKeys()::encrypt);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {

@@ -78,6 +78,16 @@ final class SnapshotMergeTest {
     assertThat(changedKeys(read("snapshot.snap"), backup.toByteArray())).isEmpty();
   }
 
+  /** With this machine's time, a revert could fail, or miss a revived secret ID. */
+  @Test
+  void backupHasTheServersTime() throws Exception {
+    ByteArrayOutputStream backup = new ByteArrayOutputStream();
+
+    merge(current, "gone/").writeBackup(current, backup);
+
+    assertThat(open(backup.toByteArray()).takenAt()).isEqualTo(current.takenAt());
+  }
+
   @Test
   void engineInUseIsNotReplaced() {
     assertThatThrownBy(() -> merge(current, "secret/"))
