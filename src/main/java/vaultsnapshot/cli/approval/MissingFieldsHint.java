@@ -35,12 +35,15 @@ final class MissingFieldsHint {
     }
     // Name only one path, because a shortened plan has to make room for the hint.
     FullPath first = secrets.getFirst();
-    String others = secrets.size() > 1 ? " (and %d more)".formatted(secrets.size() - 1) : "";
-    String step = plan.changes().size() > 1 ? ", exclude the secret," : " instead,";
+    boolean hasOthers = secrets.size() > 1;
+    String others = hasOthers ? " (and %d more)".formatted(secrets.size() - 1) : "";
+    String stepForOne = plan.changes().size() > 1 ? ", exclude the secret," : " instead,";
+    String step = hasOthers ? ", exclude these secrets. Then, for each," : stepForOne;
+    String command = hasOthers ? "a command like this" : "this";
     String how =
         suggest
             .recoverAlone(first)
-            .map("run this, and type m:"::concat)
+            .map("run %s, and type m:".formatted(command)::concat)
             .orElse(
                 "run 'recover' with its path in the snapshot and %s, and type m."
                     .formatted(suggest.snapshotOption()));

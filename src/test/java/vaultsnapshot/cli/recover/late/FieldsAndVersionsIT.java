@@ -223,7 +223,9 @@ final class FieldsAndVersionsIT {
 
     assertThat(screen.lines().filter(line -> line.contains(HINT)))
         .satisfiesExactly(
-            both -> assertThat(both).contains("secret/two/a (and 1 more)."),
+            both ->
+                assertThat(both)
+                    .contains("secret/two/a (and 1 more).", "exclude these secrets", "for each"),
             rest -> assertThat(rest).contains(HINT + "secret/two/b."));
   }
 
