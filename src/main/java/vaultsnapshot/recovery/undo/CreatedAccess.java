@@ -10,9 +10,11 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.AuthKind;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
@@ -33,7 +35,10 @@ final class CreatedAccess {
             .filter(CreatedAccess::keepsCreatedItem)
             .map(Skip::path)
             .distinct()
-            .filter(path -> isIdentity(path, mounts) || isIn(path, mounts, Mount::isAuthMethod))
+            .filter(path ->
+                isIdentity(path, mounts)
+                    || isPolicy(path, mounts)
+                    || isIn(path, mounts, Mount::isAuthMethod))
             .toList();
     return created.isEmpty()
             || revert.changes().stream().noneMatch(change -> changesRules(change, mounts))
@@ -46,7 +51,9 @@ final class CreatedAccess {
    */
   private static boolean changesRules(PlannedChange change, List<SnapshotMounts> mounts) {
     return change.fields().stream().anyMatch(FieldDiff.Document.class::isInstance)
-        || isIdentity(change.path(), mounts);
+        || isIdentity(change.path(), mounts)
+        || (isIn(change.path(), mounts, Mount::isAuthMethod)
+            && AuthKind.policyFields().stream().anyMatch(change::changes));
   }
 
   /**
@@ -61,6 +68,12 @@ final class CreatedAccess {
   private static boolean isIdentity(FullPath path, List<SnapshotMounts> mounts) {
     return IdentityPath.byName(path.text()).isPresent()
         && isIn(path, mounts, mount -> mount.rootType().equals("identity"));
+  }
+
+  private static boolean isPolicy(FullPath path, List<SnapshotMounts> mounts) {
+    return mounts.stream()
+        .map(each -> FullPath.of(each.namespaceOf(path.text()), PolicyName.FOLDER))
+        .anyMatch(folder -> path.text().startsWith(folder.text()));
   }
 
   private static boolean isIn(FullPath path, List<SnapshotMounts> mounts, Predicate<Mount> kind) {

@@ -438,18 +438,22 @@ public final class Incident {
 
   /**
    * Maps the path of each entity and group after the incident to its current path, which is empty
-   * if it was deleted and not recreated.
+   * if it was deleted and not recreated. An older one that took its name doesn't count.
    */
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities(ClusterState now) {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
     for (MountState mount : after.mounts().values()) {
+      IdentityStore original = before.identitiesIn(mount.folder());
       IdentityStore current = now.identitiesIn(mount.folder());
       for (Identity identity : after.identitiesIn(mount.folder()).all()) {
         paths.put(
             mount.path().resolve(identity.path()),
             current
                 .get(identity.id())
-                .or(() -> current.namesakeOf(identity))
+                .or(() ->
+                    current
+                        .namesakeOf(identity)
+                        .filter(other -> original.get(other.id()).isEmpty()))
                 .map(found -> mount.path().resolve(found.path())));
       }
     }

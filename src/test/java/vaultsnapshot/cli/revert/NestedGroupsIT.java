@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
@@ -28,6 +30,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 final class NestedGroupsIT {
   private static final String GROUPS = "identity/group/name/";
   private static final String ENTITIES = "identity/entity/name/";
+  private static final String POLICIES = "sys/policies/acl/";
   private static final String SECRET = "secret/payroll";
 
   @AutoClose private static OperatedCluster vault;
@@ -41,7 +44,7 @@ final class NestedGroupsIT {
     vault.write(SECRET, "{'value':'1'}");
     for (String capability : List.of("read", "deny")) {
       String rule = "path \"%s\" { capabilities = [\"%s\"] }".formatted(SECRET, capability);
-      vault.admin().post("sys/policies/acl/" + capability, Json.of("policy", rule));
+      vault.admin().post(POLICIES + capability, Json.of("policy", rule));
     }
   }
 
@@ -82,6 +85,74 @@ final class NestedGroupsIT {
     assertThat(mayRead("bob")).isTrue();
     vault.delete(GROUPS + "readers");
     assertThat(mayRead("bob")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hal, identity/group/name/hal, member_entity_ids, ''",
+    "ida, auth/userpass/users/ida, token_policies, deny"
+  })
+  void revertWarnsIfItLiftsADenialButKeepsACreatedPolicy(
+      String name, String denial, String field, String loginPolicies) {
+    String policy = POLICIES + name;
+    vault.admin().post(policy, Json.of("policy", vault.read(POLICIES + "read", "policy")));
+    String entity = user(name);
+    vault.write(ENTITIES + name, "{'policies':'%s'}", name);
+    vault.write("auth/userpass/users/" + name, "{'token_policies':'%s'}", loginPolicies);
+    group(name, "deny", loginPolicies.isEmpty() ? entity : "", "");
+    String snapshot = vault.snapshot();
+    vault.delete(policy);
+    vault.write(denial, "{'%s':[]}", field);
+    PrintedCommand command = mistake(snapshot, policy, denial);
+    assertThat(mayRead(name)).isFalse();
+
+    JsonPlan revert = revert(command, 0);
+
+    assertThat(mayRead(name)).isTrue();
+    assertThat(revert.notices())
+        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(policy)));
+  }
+
+  @Test
+  void revertOfASecretDoesNotWarnOfACreatedPolicy() {
+    vault.admin().post(POLICIES + "idle", Json.of("policy", "# No rules"));
+    vault.write("secret/notes", "{'policies':'old'}");
+    String snapshot = vault.snapshot();
+    vault.delete(POLICIES + "idle");
+    vault.write("secret/notes", "{'policies':'new'}");
+
+    JsonPlan revert = revert(mistake(snapshot, POLICIES + "idle", "secret/notes"), 0);
+
+    assertThat(revert.notices()).noneMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+  }
+
+  @Test
+  void olderGroupThatTakesACreatedGroupsNameIsNotListed() {
+    group("lobby", "default", "", "");
+    group("hall", "default", "", "");
+    String older = group("visitors", "deny", "", "");
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "lobby");
+    vault.write(GROUPS + "hall", "{'policies':'new'}");
+    PrintedCommand command = mistake(snapshot, GROUPS + "lobby", GROUPS + "hall");
+    vault.delete(GROUPS + "lobby");
+    vault.write("identity/group/id/" + older, "{'name':'lobby'}");
+
+    assertThat(revert(command, 0).skipped(Skip.Category.ADDED)).isEmpty();
+  }
+
+  @Test
+  void refusalOverAnotherReferenceDoesNotMentionSubgroups() {
+    group("ops", "read", "", "");
+    String snapshot = vault.snapshot();
+    vault.delete(GROUPS + "ops");
+    vault.write("identity/oidc/assignment/ops", "{'group_ids':'%s'}", group("ops", "new", "", ""));
+
+    Result refusal = vault.recover(snapshot, GROUPS + "ops", "--exact", "--overwrite", "--dry-run");
+
+    assertThat(output(refusal, 3))
+        .contains("references to it in identity/oidc/assignment/ops")
+        .doesNotContain("subgroup");
   }
 
   @Test

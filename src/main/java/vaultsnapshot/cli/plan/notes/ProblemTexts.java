@@ -187,9 +187,8 @@ final class ProblemTexts {
           "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
               .formatted(
                   note.paths(),
-                  IdentityPath.byName(note.item().text())
-                          .filter(path -> path.kind().equals("group"))
-                          .isPresent()
+                  isGroup(note.item())
+                          && note.note().paths().stream().anyMatch(ProblemTexts::isGroup)
                       ? " A subgroup that leaves this group also loses its deny rules, which can open access."
                       : "");
       case TOKEN_LOSES_ENTITY ->
@@ -318,5 +317,11 @@ final class ProblemTexts {
     return !one.equals(other)
         && Normalizer.normalize(one.text(), Normalizer.Form.NFC)
             .equals(Normalizer.normalize(other.text(), Normalizer.Form.NFC));
+  }
+
+  private static boolean isGroup(FullPath path) {
+    return IdentityPath.byName(path.text())
+        .filter(found -> found.kind().equals("group"))
+        .isPresent();
   }
 }
