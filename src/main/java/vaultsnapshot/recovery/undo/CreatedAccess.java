@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -22,6 +23,13 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * deny} rule. Such a change isn't skipped, because everyone else needs it reverted.
  */
 final class CreatedAccess {
+  /** The fields of a user, role or mapping that decide which policies a login gets. */
+  private static final List<String> POLICY_SOURCES =
+      Stream.concat(
+              AuthKind.policyFields().stream(),
+              Stream.of("groups", "token_no_default_policy", "disallowed_policies"))
+          .toList();
+
   private CreatedAccess() {}
 
   /**
@@ -53,7 +61,7 @@ final class CreatedAccess {
     return change.fields().stream().anyMatch(FieldDiff.Document.class::isInstance)
         || isIdentity(change.path(), mounts)
         || (isIn(change.path(), mounts, Mount::isAuthMethod)
-            && AuthKind.policyFields().stream().anyMatch(change::changes));
+            && POLICY_SOURCES.stream().anyMatch(change::changes));
   }
 
   /**

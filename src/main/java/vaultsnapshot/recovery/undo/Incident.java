@@ -297,7 +297,7 @@ public final class Incident {
     WritePlan plan =
         new UndoPlanner(
                 older, cluster, states, selection, exact, rest -> merge(states, cluster, rest))
-            .plan(added(selection, states.now));
+            .plan(added(selection, states.now, cluster.snapshot()));
     PauseDamage.requireIntactMounts(
         older,
         plan.pause(),
@@ -423,17 +423,36 @@ public final class Incident {
   /**
    * Returns the paths of the selected items that the incident created. An undo doesn't delete them.
    */
-  private List<FullPath> added(UndoSelection selection, ClusterState now) {
+  private List<FullPath> added(UndoSelection selection, ClusterState now, OpenSnapshot current)
+      throws IOException {
     // What a run created can still grant access if it is excluded from the revert.
     UndoSelection listed = mode.revertsRun() ? selection.withoutExclusions() : selection;
     Map<FullPath, Optional<FullPath>> identities = currentPathsOfIdentities(now);
-    return changes.stream()
-        .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
+    List<ChangedItem> created =
+        changes.stream()
+            .filter(
+                item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
+            .toList();
+    Set<String> deleted = mode.revertsRun() ? findDeletedAccess(created, current) : Set.of();
+    return created.stream()
+        .filter(item -> !deleted.contains(item.source().key()))
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
         .filter(path -> listed.wants(ItemRef.of("", path)))
         .flatMap(path -> identities.getOrDefault(path, Optional.of(path)).stream())
         .toList();
+  }
+
+  /** Returns the storage keys of those policies, users and roles that no longer exist. */
+  private static Set<String> findDeletedAccess(List<ChangedItem> items, OpenSnapshot current)
+      throws IOException {
+    Set<String> keys =
+        items.stream()
+            .filter(item -> item.policy().isPresent() || item.source().isOfAuthMethod())
+            .map(item -> item.source().key())
+            .collect(Collectors.toCollection(HashSet::new));
+    current.scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
+    return keys;
   }
 
   /**

@@ -114,6 +114,29 @@ final class NestedGroupsIT {
   }
 
   @Test
+  void revertWarnsOnlyOfThePoliciesAndLoginsThatStillExist() {
+    String other = "auth/userpass/users/kim";
+    String[] created = {POLICIES + "jo", "auth/userpass/users/jo"};
+    vault.write(other, "{'password':'p'}");
+    vault.admin().post(created[0], Json.of("policy", "# No rules"));
+    vault.write(created[1], "{'password':'p'}");
+    String snapshot = vault.snapshot();
+    vault.delete(created);
+    vault.write(other, "{'token_no_default_policy':true}");
+    PrintedCommand command = mistake(snapshot, created[0], created[1], other).asJsonDryRun();
+
+    assertThat(JsonPlan.of(vault.paste(command), 0).notices())
+        .anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN) && note.paths().size() == 2);
+
+    vault.delete(created);
+    JsonPlan revert = JsonPlan.of(vault.paste(command), 0);
+
+    assertThat(revert.changes()).containsOnlyKeys(other);
+    assertThat(revert.skipped(Skip.Category.ADDED)).isEmpty();
+    assertThat(revert.notices()).noneMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+  }
+
+  @Test
   void revertOfASecretDoesNotWarnOfACreatedPolicy() {
     vault.admin().post(POLICIES + "idle", Json.of("policy", "# No rules"));
     vault.write("secret/notes", "{'policies':'old'}");

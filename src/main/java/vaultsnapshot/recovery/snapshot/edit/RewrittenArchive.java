@@ -135,9 +135,8 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    // Keep the server's time, because readers compare it with the times in the records. For
-    // example,
-    // a revert finds the secret IDs that a pause has revived by the time of that pause's backup.
+    // Keep the server's time, because readers compare it with the times in the records. That is how
+    // a revert finds the secret IDs that are older than a pause's backup, and were revived.
     ArchiveWriter.write(
         out, original.takenAt(), meta, stateBytes, content, target.sealKeys()::encrypt);
   }
