@@ -27,7 +27,12 @@ final class CreatedAccess {
   private static final List<String> POLICY_SOURCES =
       Stream.concat(
               AuthKind.policyFields().stream(),
-              Stream.of("groups", "token_no_default_policy", "disallowed_policies"))
+              Stream.of(
+                  "groups",
+                  "token_no_default_policy",
+                  "disallowed_policies",
+                  "allowed_policies_glob",
+                  "disallowed_policies_glob"))
           .toList();
 
   private CreatedAccess() {}

@@ -45,7 +45,6 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -297,7 +296,7 @@ public final class Incident {
     WritePlan plan =
         new UndoPlanner(
                 older, cluster, states, selection, exact, rest -> merge(states, cluster, rest))
-            .plan(added(selection, states.now, cluster.snapshot()));
+            .plan(new AddedItems(changes, states, cluster.snapshot()).selectedBy(selection));
     PauseDamage.requireIntactMounts(
         older,
         plan.pause(),
@@ -418,64 +417,5 @@ public final class Incident {
       }
     }
     return found;
-  }
-
-  /**
-   * Returns the paths of the selected items that the incident created. An undo doesn't delete them.
-   */
-  private List<FullPath> added(UndoSelection selection, ClusterState now, OpenSnapshot current)
-      throws IOException {
-    // What a run created can still grant access if it is excluded from the revert.
-    UndoSelection listed = mode.revertsRun() ? selection.withoutExclusions() : selection;
-    Map<FullPath, Optional<FullPath>> identities = currentPathsOfIdentities(now);
-    List<ChangedItem> created =
-        changes.stream()
-            .filter(
-                item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
-            .toList();
-    Set<String> deleted = mode.revertsRun() ? findDeletedAccess(created, current) : Set.of();
-    return created.stream()
-        .filter(item -> !deleted.contains(item.source().key()))
-        .flatMap(item -> item.paths().stream().sorted().limit(1))
-        .map(FullPath::new)
-        .filter(path -> listed.wants(ItemRef.of("", path)))
-        .flatMap(path -> identities.getOrDefault(path, Optional.of(path)).stream())
-        .toList();
-  }
-
-  /** Returns the storage keys of those policies, users and roles that no longer exist. */
-  private static Set<String> findDeletedAccess(List<ChangedItem> items, OpenSnapshot current)
-      throws IOException {
-    Set<String> keys =
-        items.stream()
-            .filter(item -> item.policy().isPresent() || item.source().isOfAuthMethod())
-            .map(item -> item.source().key())
-            .collect(Collectors.toCollection(HashSet::new));
-    current.scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
-    return keys;
-  }
-
-  /**
-   * Maps the path of each entity and group after the incident to its current path, which is empty
-   * if it was deleted and not recreated. An older one that took its name doesn't count.
-   */
-  private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities(ClusterState now) {
-    Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
-    for (MountState mount : after.mounts().values()) {
-      IdentityStore original = before.identitiesIn(mount.folder());
-      IdentityStore current = now.identitiesIn(mount.folder());
-      for (Identity identity : after.identitiesIn(mount.folder()).all()) {
-        paths.put(
-            mount.path().resolve(identity.path()),
-            current
-                .get(identity.id())
-                .or(() ->
-                    current
-                        .namesakeOf(identity)
-                        .filter(other -> original.get(other.id()).isEmpty()))
-                .map(found -> mount.path().resolve(found.path())));
-      }
-    }
-    return paths;
   }
 }

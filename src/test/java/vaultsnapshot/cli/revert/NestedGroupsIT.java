@@ -116,17 +116,19 @@ final class NestedGroupsIT {
   @Test
   void revertWarnsOnlyOfThePoliciesAndLoginsThatStillExist() {
     String other = "auth/userpass/users/kim";
-    String[] created = {POLICIES + "jo", "auth/userpass/users/jo"};
+    String[] created = {POLICIES + "jo", "auth/userpass/users/jo", "auth/token/roles/jo"};
     vault.write(other, "{'password':'p'}");
     vault.admin().post(created[0], Json.of("policy", "# No rules"));
     vault.write(created[1], "{'password':'p'}");
+    vault.write(created[2], "{'orphan':true}");
     String snapshot = vault.snapshot();
     vault.delete(created);
     vault.write(other, "{'token_no_default_policy':true}");
-    PrintedCommand command = mistake(snapshot, created[0], created[1], other).asJsonDryRun();
+    PrintedCommand command =
+        mistake(snapshot, created[0], created[1], created[2], other).asJsonDryRun();
 
     assertThat(JsonPlan.of(vault.paste(command), 0).notices())
-        .anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN) && note.paths().size() == 2);
+        .anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN) && note.paths().size() == 3);
 
     vault.delete(created);
     JsonPlan revert = JsonPlan.of(vault.paste(command), 0);
@@ -134,6 +136,25 @@ final class NestedGroupsIT {
     assertThat(revert.changes()).containsOnlyKeys(other);
     assertThat(revert.skipped(Skip.Category.ADDED)).isEmpty();
     assertThat(revert.notices()).noneMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+  }
+
+  @Test
+  void createdLoginIsStillListedIfItsMethodWasEnabledAgain() {
+    String login = "auth/staff/users/lee";
+    String role = "auth/token/roles/lee";
+    vault.enable("auth/staff", "userpass");
+    vault.write(login, "{'password':'p'}");
+    vault.write(role, "{'orphan':true}");
+    String snapshot = vault.snapshot();
+    vault.delete(login);
+    vault.write(role, "{'disallowed_policies_glob':'admin*'}");
+    PrintedCommand command = mistake(snapshot, login, role);
+    vault.delete("sys/auth/staff");
+    vault.enable("auth/staff", "userpass");
+    vault.write(login, "{'password':'p'}");
+
+    assertThat(revert(command, 0).notices())
+        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(login)));
   }
 
   @Test
