@@ -38,12 +38,15 @@ final class MissingFieldsHint {
     boolean hasOthers = secrets.size() > 1;
     String others = hasOthers ? " (and %d more)".formatted(secrets.size() - 1) : "";
     String stepForOne = plan.changes().size() > 1 ? ", exclude the secret," : " instead,";
-    String step = hasOthers ? ", exclude these secrets. Then, for each," : stepForOne;
-    String command = hasOthers ? "a command like this" : "this";
+    String step =
+        hasOthers
+            ? ", exclude every secret that has both added and replaced fields. Then, for each,"
+            : stepForOne;
+    String which = hasOthers ? "a command like this" : "this";
     String how =
         suggest
             .recoverAlone(first)
-            .map("run %s, and type m:".formatted(command)::concat)
+            .map("run %s, and type m:".formatted(which)::concat)
             .orElse(
                 "run 'recover' with its path in the snapshot and %s, and type m."
                     .formatted(suggest.snapshotOption()));

@@ -23,21 +23,22 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
- * The items that an incident created, and that its undo keeps. A user may delete what a revert
- * lists, so the list follows later renames and deletions.
+ * The items that an incident created, and that its undo keeps. Users delete items by the listed
+ * paths, so a revert lists current names, and omits deleted items.
  *
  * @param current a fresh snapshot of the cluster
  */
 record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot current) {
   /**
-   * The forms of the items that exist as long as their storage key does, such as policies and
-   * users.
+   * The record formats in which each item has its own storage key, so that a missing key means that
+   * the item was deleted.
    */
-  private static final Set<Form> WITH_OWN_RECORD = Set.of(Form.JSON, Form.APP_ROLE);
+  private static final Set<Form> FORMS_WITH_OWN_KEY = Set.of(Form.JSON, Form.APP_ROLE);
 
-  List<FullPath> selectedBy(UndoSelection selection) throws IOException {
+  /** Returns the current paths of the created items that match the selection. */
+  List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
     boolean isRevert = states.mode.revertsRun();
-    // What a run created can still grant access if it is excluded from the revert.
+    // What a run created can still grant access, even if it is excluded from the revert.
     UndoSelection listed = isRevert ? selection.withoutExclusions() : selection;
     List<ChangedItem> created =
         changes.stream()
@@ -56,8 +57,8 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
   }
 
   /**
-   * Returns the storage keys of the items that are certain to be gone. If a mount's storage prefix
-   * is gone too, its items may now have other keys. A damaged record isn't gone either.
+   * Returns the storage keys of the items that were deleted. Omits damaged records, which still
+   * exist, and items whose mount's storage prefix is gone, which may have moved.
    */
   private Set<String> findDeletedKeys(List<ChangedItem> items) throws IOException {
     Set<String> folders =
@@ -65,7 +66,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
     Set<String> keys =
         items.stream()
             .map(ChangedItem::source)
-            .filter(source -> WITH_OWN_RECORD.contains(source.type().form()))
+            .filter(source -> FORMS_WITH_OWN_KEY.contains(source.type().form()))
             .filter(source -> folders.contains(source.folder()))
             .map(RecordName::key)
             .collect(Collectors.toCollection(HashSet::new));
@@ -75,7 +76,8 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
 
   /**
    * Maps the path of each entity and group after the incident to its current path, which is empty
-   * if it was deleted and not recreated. An older one that took its name doesn't count.
+   * if it was deleted and not recreated. An identity that existed before the incident, and has
+   * since taken the name, doesn't count as recreated.
    */
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities() {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();

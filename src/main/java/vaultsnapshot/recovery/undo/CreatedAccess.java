@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.AuthKind;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.api.Policies;
 
 /**
  * Warns that a revert can widen the access that its run created, for example by removing a {@code
@@ -84,9 +84,7 @@ final class CreatedAccess {
   }
 
   private static boolean isPolicy(FullPath path, List<SnapshotMounts> mounts) {
-    return mounts.stream()
-        .map(each -> FullPath.of(each.namespaceOf(path.text()), PolicyName.FOLDER))
-        .anyMatch(folder -> path.text().startsWith(folder.text()));
+    return mounts.stream().anyMatch(each -> Policies.isPolicy(each.namespaceOf(path.text()), path));
   }
 
   private static boolean isIn(FullPath path, List<SnapshotMounts> mounts, Predicate<Mount> kind) {

@@ -296,7 +296,7 @@ public final class Incident {
     WritePlan plan =
         new UndoPlanner(
                 older, cluster, states, selection, exact, rest -> merge(states, cluster, rest))
-            .plan(new AddedItems(changes, states, cluster.snapshot()).selectedBy(selection));
+            .plan(new AddedItems(changes, states, cluster.snapshot()).pathsSelectedBy(selection));
     PauseDamage.requireIntactMounts(
         older,
         plan.pause(),

@@ -228,7 +228,8 @@ final class NestedGroupsIT {
     PrintedCommand command =
         mistake(snapshot, "--exact", GROUPS + "agency", GROUPS + "contractors");
 
-    assertThat(output(vault.paste(command, "--dry-run"), 3)).contains("loses its deny rules");
+    assertThat(output(vault.paste(command, "--dry-run"), 3))
+        .contains("loses this group's deny rules");
     assertThat(revert(command, 3).notes(GROUPS + "contractors"))
         .contains(Problem.ID_IN_USE.about(new FullPath(GROUPS + "agency")));
     assertThat(mayRead("dave")).isFalse();

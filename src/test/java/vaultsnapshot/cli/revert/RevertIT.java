@@ -359,7 +359,7 @@ final class RevertIT {
         .containsExactly("kv/a");
     assertThat(revert)
         .contains("stays in identity/group/name/guests")
-        .contains("but keeps what the run created: identity/entity/name/leaver.");
+        .contains("but keeps what the earlier run created: identity/entity/name/leaver.");
 
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }
@@ -977,7 +977,7 @@ final class RevertIT {
 
     Result run = vault.recover(from, entity, group, "sys/policies/acl/" + name, "--overwrite");
 
-    assertThat(revert(run, 0)).contains("but keeps what the run created: " + entity + ".");
+    assertThat(revert(run, 0)).contains("but keeps what the earlier run created: " + entity + ".");
   }
 
   /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */

@@ -45,7 +45,7 @@ final class OmissionTexts {
           "its MFA secrets aren't compared or recovered. Reverting them takes --exact --overwrite --old-credentials "
               + note.suggest().snapshotOption();
       case CYCLIC_SUBGROUPS ->
-          "doesn't regain these subgroups, because that would create a membership cycle: %s. To recover them, remove the newer membership that puts this group inside them, and recover this group again with --overwrite %s"
+          "doesn't regain these subgroups, because that would create a membership cycle: %s. To add them back, remove the newer membership that puts this group inside them, directly or through other groups, and recover this group again with --overwrite %s"
               .formatted(note.paths(), note.suggest().snapshotOption());
       case ISSUER_ID ->
           "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"

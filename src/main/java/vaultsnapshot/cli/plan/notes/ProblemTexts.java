@@ -189,7 +189,7 @@ final class ProblemTexts {
                   note.paths(),
                   isGroup(note.item())
                           && note.note().paths().stream().anyMatch(ProblemTexts::isGroup)
-                      ? " A subgroup that leaves this group also loses its deny rules, which can open access."
+                      ? " A subgroup that leaves this group also loses this group's deny rules, which can open access."
                       : "");
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());

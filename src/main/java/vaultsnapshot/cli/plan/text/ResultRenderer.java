@@ -377,7 +377,7 @@ public record ResultRenderer(
     boolean keepsCreatedAccess =
         report.plan().notices().stream().anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
     return (keepsCreatedAccess
-            ? " The logins, identities and policies that the run created can still grant access."
+            ? " Any users, roles, entities, groups and policies that the earlier run created can still grant access."
             : "")
         + (restrictions.isEmpty()
             ? ""

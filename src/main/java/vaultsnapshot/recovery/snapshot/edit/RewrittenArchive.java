@@ -135,8 +135,8 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    // Keep the server's time, because readers compare it with the times in the records. That is how
-    // a revert finds the secret IDs that are older than a pause's backup, and were revived.
+    // Keep the server's time, because readers compare it with the times in the records. A revert
+    // treats a secret ID as revived if a pause's backup lacks it, but is newer than the ID.
     ArchiveWriter.write(
         out, original.takenAt(), meta, stateBytes, content, target.sealKeys()::encrypt);
   }

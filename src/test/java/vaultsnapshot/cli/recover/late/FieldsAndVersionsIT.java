@@ -225,7 +225,7 @@ final class FieldsAndVersionsIT {
         .satisfiesExactly(
             both ->
                 assertThat(both)
-                    .contains("secret/two/a (and 1 more).", "exclude these secrets", "for each"),
+                    .contains("secret/two/a (and 1 more).", "exclude every secret", "for each"),
             rest -> assertThat(rest).contains(HINT + "secret/two/b."));
   }
 
