@@ -2,7 +2,7 @@ version: 2
 updates:
   # If a library of the archives changes, the tests print its new line for tools/requirements/libraries.txt.
   - package-ecosystem: maven
-    directory: /
+    directories: [/, /cli, /e2e, /parent]
     schedule:
       interval: monthly
     groups:

@@ -34,7 +34,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes qemu-user-static libc6-arm64-cross
       - name: Build the archives
         run: QEMU_LD_PREFIX=/usr/aarch64-linux-gnu tools/release
-      - name: Check that the tag has the version of pom.xml
+      - name: Check that the tag has the version of parent/pom.xml
         run: ls "target/release/vault-snapshot-${GITHUB_REF_NAME#v}-java25.tar.gz"
       # Other repositories need GitHub Enterprise Cloud for attestations.
       - if: github.event.repository.visibility == 'public' || vars.ATTEST_RELEASES == 'true'

@@ -19,7 +19,7 @@ TOOLS = pathlib.Path(__file__).resolve().parent.parent
 WRAPPER = TOOLS / "maven"
 CACHED_JDK = INSTALL_FOLDER / "jdk" / "home"
 CACHED_PYTHON = INSTALL_FOLDER / "python" / "python3"
-# pom.xml requires the same version.
+# parent/pom.xml requires the same version.
 OLDEST_MAVEN = (3, 8)
 
 # These are ranges of minor versions of Python 3.

@@ -8,6 +8,12 @@ from . import console, jdk, locks, without_credentials
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 TARGET = ROOT / "target"
+# The Maven projects that parent/pom.xml lists.
+FUNCTION, CLI, E2E = MODULES = (ROOT, ROOT / "cli", ROOT / "e2e")
+MAVEN = ("mvn", "-B", "-f", "parent")
+# Leaves out e2e, which ships nothing.
+SHIPPED_MODULES = ("--projects", ":vault-snapshot-cli", "--also-make")
+LIBRARIES = E2E / "target" / "test-classpath"
 SERVERS = ("openbao", "localstack")
 
 
@@ -31,9 +37,11 @@ def build_programs(environment, maven_options=()):
     """Builds only after a change, so that a program can start while tests use the packages."""
     built = TARGET / "programs-built"
     with build_lock():
-        if is_outdated(built, *(ROOT / "src" / "test" / "java").rglob("*"), *(ROOT / "src" / "test" / "resources").rglob("*")):
+        tests = [file for module in MODULES for part in ("java", "resources") for file in (module / "src/test" / part).rglob("*")]
+        was_cleaned = not (LIBRARIES.exists() and all(folder.exists() for folder in class_folders()))
+        if was_cleaned or is_outdated(built, E2E / "pom.xml", *tests):
             started = time.time()
-            build("integration,cli", environment, maven_options=maven_options)
+            build(environment, "-Pintegration", *maven_options)
             built.touch()
             # A file can have changed during the build.
             os.utime(built, (started, started))
@@ -46,9 +54,12 @@ def build_lock():
 
 def options():
     """Returns the options with which Java runs such a program."""
-    classpath = os.pathsep.join(
-        [str(TARGET / "test-classes"), str(TARGET / "classes"), (TARGET / "test-classpath").read_text().strip()])
-    return ["--enable-native-access=ALL-UNNAMED", "-Dlocalstack=process", f"-Dbasedir={ROOT}", "-cp", classpath]
+    classpath = os.pathsep.join([*map(str, class_folders()), LIBRARIES.read_text().strip()])
+    return ["--enable-native-access=ALL-UNNAMED", "-Dlocalstack=process", "-cp", classpath]
+
+
+def class_folders(modules=MODULES):
+    return [module / "target" / name for module in modules for name in ("test-classes", "classes")]
 
 
 def install(*tools, title="Installing local servers"):
@@ -59,16 +70,18 @@ def install(*tools, title="Installing local servers"):
                 without_credentials(os.environ), on_line=str.rstrip)
 
 
-def build(profiles, environment, phase="package", maven_options=()):
-    """Builds the project without tests, linters or a check of the format."""
+def build(environment, *maven_options):
+    """Builds the packages, without running tests, linters or a check of the format."""
     log = TARGET / "build.log"
-    command = ["mvn", "-B", f"-P{profiles}", "-DskipTests", "-Dspotless.check.skip=true", *maven_options, phase]
+    command = [*MAVEN, "-DskipTests", "-Dspotless.check.skip=true", *maven_options, "package"]
     if console.run_unchecked("Building", command, log, without_credentials(environment), ROOT) != 0:
         raise console.ScriptError(f"Building failed. The errors in {log}:\n{console.maven_errors(log)}")
 
 
 def is_outdated(built, *more_sources):
-    """Returns whether a file is missing, or older than the function's and the command's sources."""
-    sources = [ROOT / "pom.xml", *more_sources, *(ROOT / "src" / "main").rglob("*")]
+    """Returns whether a file is missing, or older than the function's and the CLI's sources."""
+    sources = [ROOT / "parent/pom.xml", *more_sources]
+    for module in (FUNCTION, CLI):
+        sources += [module / "pom.xml", *(module / "src/main").rglob("*")]
     # A folder's time changes when a file in it is deleted.
     return not built.exists() or any(source.stat().st_mtime > built.stat().st_mtime for source in sources)

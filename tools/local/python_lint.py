@@ -10,7 +10,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 # These have no type annotations. Don't add to this list.
 UNCHECKED = (
     "demo", "drill", "test", "vault-snapshot", "bench/recover", "bench/run",
-    "src/test/python/lambda_host.py", "src/test/python/scripts_test.py",
+    "src/test/python/lambda_host.py", "e2e/src/test/python/scripts_test.py",
     "tools/fuzz", "tools/install", "tools/localstack-image", "tools/picture", "tools/release", "tools/sam-image",
     *(f"tools/local/{name}.py" for name in (
         "__init__", "console", "docker", "java_runtime", "jdk", "pinned_jdk", "pinned_libraries", "program", "results",
@@ -31,8 +31,8 @@ def commands(root: pathlib.Path = ROOT) -> dict[str, list[str]]:
 
 
 def _files(root: pathlib.Path) -> list[pathlib.Path]:
-    candidates = [*root.glob("*"), *(file for folder in (".ci", "bench", "src/test/python", "tools")
-                                     for file in (root / folder).rglob("*"))]
+    folders = (".ci", "bench", "src/test/python", "cli/src/test/python", "e2e/src/test/python", "tools")
+    candidates = [*root.glob("*"), *(file for folder in folders for file in (root / folder).rglob("*"))]
     return sorted(file for file in candidates if _is_python(file) and file.relative_to(root).as_posix() not in UNCHECKED)
 
 

@@ -32,21 +32,6 @@
       <outputDirectory>/</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
-      <unpack>true</unpack>
-      <unpackOptions>
-        <excludes>
-          <exclude>module-info.class</exclude>
-          <exclude>META-INF/versions/*/module-info.class</exclude>
-          <exclude>META-INF/MANIFEST.MF</exclude>
-          <!-- A signature is valid only for the library's own jar. -->
-          <exclude>%regex[META-INF/[^/]+[.](SF|RSA|DSA|EC)]</exclude>
-        </excludes>
-      </unpackOptions>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>/</outputDirectory>
-      <useProjectArtifact>false</useProjectArtifact>
-      <scope>provided</scope>
       <excludes>
         <exclude>org.apache.commons:*</exclude>
         <exclude>commons-codec:*</exclude>
@@ -58,6 +43,8 @@
           <exclude>module-info.class</exclude>
           <exclude>META-INF/versions/*/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
+          <exclude>META-INF/maven/${project.groupId}/**</exclude>
+          <!-- A signature is valid only for the library's own jar. -->
           <exclude>%regex[META-INF/[^/]+[.](SF|RSA|DSA|EC)]</exclude>
         </excludes>
       </unpackOptions>
@@ -66,7 +53,7 @@
     <dependencySet>
       <outputDirectory>/</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
-      <scope>provided</scope>
+      <scope>runtime</scope>
       <includes>
         <include>org.apache.commons:commons-compress:*</include>
         <include>commons-codec:commons-codec:*</include>

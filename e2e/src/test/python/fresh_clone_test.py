@@ -12,7 +12,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tools"))
 
 from local import INSTALL_FOLDER, jdk, prerequisites, python_lint, results  # noqa: E402
@@ -44,8 +44,10 @@ class FreshCloneTest(unittest.TestCase):
         self.assertIn("Apache Maven 3.9", result.stdout, result.stderr)
 
     def test_maven_says_why_it_skips_the_tests(self) -> None:
-        shutil.copy(ROOT / "pom.xml", self.folder)
-        for options, exit_code in (((), 0), (("-Pcli",), 1)):
+        for module in (".", "cli", "e2e", "parent"):
+            (self.folder / module).mkdir(exist_ok=True)
+            shutil.copy(ROOT / module / "pom.xml", self.folder / module)
+        for options, exit_code in (((), 0), (("-f", "parent"), 1)):
             result = self.call("mvn", "-B", "validate", *options, **jdk.environment())
             self.assertIn("src/test/.aws-sam is missing, so this build skips all tests", result.stdout)
             self.assertEqual(exit_code, result.returncode)
@@ -61,8 +63,9 @@ class FreshCloneTest(unittest.TestCase):
     def test_git_ignores_secrets_and_backups(self) -> None:
         shutil.copy(ROOT / ".gitignore", self.folder)
         self.call("git", "init")
-        ignored = ["secret.json", "env.json", "20261217T060000Z-before-restore.snap"]
-        result = self.call("git", "check-ignore", *ignored, "env.example.json", "src/test/resources/openable/new.snap")
+        ignored = ["secret.json", "env.json", "20261217T060000Z-before-restore.snap", "cli/target/a", "e2e/target/a"]
+        tracked = ["env.example.json", "src/test/resources/openable/new.snap", "cli/src/test/resources/foreign/new.snap"]
+        result = self.call("git", "check-ignore", *ignored, *tracked)
         self.assertEqual(ignored, result.stdout.split())
 
     def test_only_tests_for_other_machines_may_be_skipped(self) -> None:

@@ -15,7 +15,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tools"))
 
 from local import console, installers, jdk, pinned_jdk, prerequisites, runtimes  # noqa: E402

@@ -14,7 +14,7 @@ import zipfile
 from unittest import mock
 
 sys.dont_write_bytecode = True
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 SAMCONFIG = ROOT / "src/test/resources/samconfig.toml"
 sys.path.insert(0, str(ROOT / "tools"))
 
@@ -64,6 +64,21 @@ class ScriptsTest(unittest.TestCase):
         for result in results:
             self.assertRegex(result.stdout, r"^\S+ \d+\.\d+\.\d+\n$")
 
+    def test_each_shipped_source_outdates_the_jar(self):
+        project = self.copy_project()
+        write_script(self.folder / "bin/mvn", "echo Apache Maven 3.9.99")
+        environment = {**os.environ, "JAVA_HOME": str(self.fake_jdk("")), "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}"}
+        jar = project / "target/vault-snapshot-lambda-1-cli.jar"
+        jar.parent.mkdir()
+        jar.touch()
+        built = jar.stat().st_mtime
+        for source in ("pom.xml", "parent/pom.xml", "cli/pom.xml", "src/main/assembly", "cli/src/main/assembly", "README.md"):
+            with self.subTest(source):
+                os.utime(project / source, (built + 1, built + 1))
+                started = run(project / "vault-snapshot", env=environment)
+                os.utime(project / source, (built, built))
+                self.assertEqual(source != "README.md", "Building ..." in started.stderr)
+
     def assert_runs_old_jar(self, project, environment, warning):
         result = run(sys.executable, project / "vault-snapshot", "--version", env=environment)
         self.assertRegex(result.stdout, r"^\S+ \d+\.\d+\.\d+\n$")
@@ -95,7 +110,7 @@ class ScriptsTest(unittest.TestCase):
         jar = max((ROOT / "target").glob("*-cli.jar"))
         folder = self.folder / "größe"
         folder.mkdir()
-        shutil.copy(ROOT / "src/main/assembly/vault-snapshot", folder)
+        shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", folder)
         (folder / "vault-snapshot.jar").symlink_to(jar)
         snapshot = folder / "märz.snap"
         shutil.copy(ROOT / "src/test/resources/openable/snapshot.snap", snapshot)
@@ -106,7 +121,7 @@ class ScriptsTest(unittest.TestCase):
 
     def test_crashes_write_no_memory_to_disk(self):
         jdk_home = self.fake_jdk("""echo 'openjdk version "25.0.1"' "$@"; ulimit -c""")
-        for script in (ROOT / "vault-snapshot", ROOT / "src/main/assembly/vault-snapshot"):
+        for script in (ROOT / "vault-snapshot", ROOT / "cli/src/main/assembly/vault-snapshot"):
             with self.subTest(script):
                 started = run("sh", "-c", 'ulimit -Sc "$(ulimit -Hc)"; "$0" list', script,
                               env={**os.environ, "JAVA_HOME": str(jdk_home)})
@@ -168,7 +183,8 @@ class ScriptsTest(unittest.TestCase):
         project = self.copy_project()
         code = project / "src/test/java/vaultsnapshot/FormatTest.java"
         code.parent.mkdir(parents=True)
-        (project / "target/classes").mkdir(parents=True)
+        for module in ("", "cli"):
+            (project / module / "target/classes").mkdir(parents=True)
         code.write_text("package vaultsnapshot;\nfinal class FormatTest {\n@org.junit.jupiter.api.Test void passes() {}}\n")
         self.assertIn("1 passed, 0 failed", run(project / "test", "FormatTest").stdout)
         run(project / "test", "--format")
@@ -262,8 +278,14 @@ class ReleaseTest(unittest.TestCase):
                  for link in re.findall(r"]\(([^)#:]+)[)#]", page.read_text())]
         self.assertEqual([], [str(link) for link in links if not link.exists()])
 
+    def test_hash_check_covers_every_pinned_library(self):
+        pinned = re.findall(r"(?m)^\w+  (.*\.jar)$", pinned_libraries.PINS.read_text())
+        self.assertEqual(sorted(pinned), sorted(jar.name for jar in pinned_libraries.find_shipped()))
+
     def test_sbom_and_notices_name_every_library(self):
-        components = json.loads((self.unpacked / "sbom.cdx.json").read_text())["components"]
+        sbom = json.loads((self.unpacked / "sbom.cdx.json").read_text())
+        self.assertEqual("vault-snapshot-lambda", sbom["metadata"]["component"]["name"])
+        components = sbom["components"]
         pinned = re.findall(r"(?m)^\w+  (.*?)(?:-linux-\w+)?\.jar$", pinned_libraries.PINS.read_text())
         self.assertEqual(set(pinned), {f"{each['name']}-{each['version']}" for each in components})
         notices = (self.unpacked / "THIRD-PARTY.txt").read_text()
@@ -279,7 +301,7 @@ class ReleaseTest(unittest.TestCase):
         home = self.folder / "old"
         write_script(home / "bin/java", """echo 'openjdk version "21.0.5"'""")
         launcher = self.folder / "vault-snapshot"
-        shutil.copy(ROOT / "src/main/assembly/vault-snapshot", launcher)
+        shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", launcher)
         environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "JAVA_HOME": str(home)}
         result = subprocess.run([launcher, "list"], capture_output=True, text=True, env=environment)
         self.assertEqual(3, result.returncode)

@@ -13,7 +13,7 @@ import time
 import unittest
 from unittest import mock
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tools"))
 
 from local import jdk, sample_runs, startup_cache  # noqa: E402
@@ -102,7 +102,7 @@ class StartupTest(unittest.TestCase):
     def archive_launcher(self) -> str:
         (self.folder / "runtime/lib").mkdir(parents=True)
         (self.folder / "runtime/bin").symlink_to(self.java.parent)
-        return str(shutil.copy(ROOT / "src/main/assembly/vault-snapshot", self.folder))
+        return str(shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", self.folder))
 
     def provide(self, failure: BaseException | None = None) -> list[str]:
         with mock.patch.object(sample_runs, "loaded_classes", return_value="vaultsnapshot/cli/Main", side_effect=failure):

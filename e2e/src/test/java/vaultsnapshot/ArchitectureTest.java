@@ -29,7 +29,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.lambda.AuditHandler;
 import vaultsnapshot.lambda.SnapshotHandler;
 import vaultsnapshot.recovery.trust.CheckedSnapshot;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 final class ArchitectureTest {
   /** The folders, and the folders that each may use. */
@@ -144,6 +144,9 @@ final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          // That option knows only the directory test-classes, and Maven may pass a module's test
+          // jar.
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("vaultsnapshot");
 
   @Test
@@ -268,7 +271,10 @@ final class ArchitectureTest {
         Pattern.compile(
             "[mM]essage(\\(\\w*\\))?\\s*\\.(contains|startsWith|endsWith|matches|equals)\\(");
     List<String> comparing = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(InstalledTools.projectFolder().resolve("src/main/java"))) {
+    try (Stream<Path> files =
+        Stream.concat(
+            Files.walk(Repository.file("src/main/java")),
+            Files.walk(Repository.file("cli/src/main/java")))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (comparison.matcher(Files.readString(file)).find()) {
           comparing.add(file.getFileName().toString().replace(".java", ""));

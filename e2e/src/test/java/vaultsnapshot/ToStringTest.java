@@ -79,10 +79,7 @@ final class ToStringTest {
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 
   private static final List<Class<?>> CLASSES =
-      ReflectionSupport.findAllClassesInClasspathRoot(
-          URI.create(Secret.class.getProtectionDomain().getCodeSource().getLocation().toString()),
-          _ -> true,
-          _ -> true);
+      Stream.of(Secret.class, Content.class).flatMap(ToStringTest::classesOfModule).toList();
 
   @Test
   void recordsDontPrintSecrets() {
@@ -105,7 +102,8 @@ final class ToStringTest {
             "Token",
             "ClusterSecret",
             "VaultRequest",
-            "VaultResponse");
+            "VaultResponse",
+            "Change");
     assertThat(records)
         .allSatisfy(type -> assertThat(create(type).toString()).doesNotContain(CANARY));
   }
@@ -117,6 +115,11 @@ final class ToStringTest {
         .filteredOn(type -> !type.isRecord() && !type.isEnum())
         .flatMap(type -> List.of(type.getDeclaredMethods()))
         .noneMatch(method -> method.getName().equals("toString"));
+  }
+
+  private static Stream<Class<?>> classesOfModule(Class<?> member) {
+    URI root = URI.create(member.getProtectionDomain().getCodeSource().getLocation().toString());
+    return ReflectionSupport.findAllClassesInClasspathRoot(root, _ -> true, _ -> true).stream();
   }
 
   private static boolean holdsSecret(Class<?> type) {

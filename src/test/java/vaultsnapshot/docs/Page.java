@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** A user document, or one section of it. */
 public record Page(String text) {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```(\\w*)\\n(.*?)^ *```$");
 
   public static Page read(String file) throws IOException {
-    return new Page(Files.readString(InstalledTools.projectFolder().resolve(file)));
+    return new Page(Files.readString(Repository.file(file)));
   }
 
   /** Returns the paths of the pages in a directory of the project and its subdirectories. */
   public static List<String> allIn(String folder) throws IOException {
-    Path project = InstalledTools.projectFolder();
+    Path project = Repository.ROOT;
     try (Stream<Path> files = Files.walk(project.resolve(folder))) {
       return files
           .map(file -> project.relativize(file).toString())

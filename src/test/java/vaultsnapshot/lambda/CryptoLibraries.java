@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** Compares the native libraries in a function's package with those in the pinned jars. */
 final class CryptoLibraries {
@@ -34,9 +34,7 @@ final class CryptoLibraries {
   }
 
   private static void assertFromPinnedJar(Path library, Path jar) throws IOException {
-    assertThat(
-            Files.readAllLines(
-                InstalledTools.projectFolder().resolve("tools/requirements/libraries.txt")))
+    assertThat(Files.readAllLines(Repository.file("tools/requirements/libraries.txt")))
         .contains(sha256(jar) + "  " + jar.getFileName());
     try (FileSystem content = FileSystems.newFileSystem(jar)) {
       assertThat(sha256(library)).as(library.toString()).isEqualTo(sha256(content.getPath(IN_JAR)));

@@ -12,13 +12,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Repository;
 
 /** The events of the folder {@code events/}, and variants of them. */
 public final class Events {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  private static final Path FOLDER = Path.of(System.getProperty("basedir", "")).resolve("events");
+  private static final Path FOLDER = Repository.file("events");
 
   private Events() {}
 

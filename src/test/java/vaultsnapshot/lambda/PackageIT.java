@@ -19,15 +19,14 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** The package that you deploy: {@code target/function.zip}. */
 final class PackageIT {
   /** A larger package makes cold starts slower. */
   private static final long MAX_BYTES = 20L * 1024 * 1024;
 
-  private final Path file =
-      InstalledTools.projectFolder().resolve("target").resolve("function.zip");
+  private final Path file = Repository.file("target/function.zip");
 
   @AutoClose private ZipFile zip;
 

@@ -15,15 +15,15 @@ import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.SampleSamConfig;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
 
 /** Runs the README's commands with SAM CLI and the unchanged template. */
 @Tag("docker")
 final class SamLocalIT {
-  private static final Path PROJECT = InstalledTools.projectFolder();
+  private static final Path PROJECT = Repository.ROOT;
 
   /** Stands for the project's folder, where a developer's own env.json can be. */
   @TempDir private static Path folder;

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** One of this project's CloudFormation templates. */
 public final class Template {
@@ -26,7 +26,7 @@ public final class Template {
   }
 
   public static Template read(String file) {
-    try (Reader yaml = Files.newBufferedReader(InstalledTools.projectFolder().resolve(file))) {
+    try (Reader yaml = Files.newBufferedReader(Repository.file(file))) {
       Template template = new Template(TemplateYaml.read(yaml));
       template.copyGlobalsToFunctions();
       return template;

@@ -32,7 +32,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.telemetry.Metrics;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** Compares the template with the code. */
 final class TemplateTest {
@@ -213,9 +213,7 @@ final class TemplateTest {
                 .get("UpdateReplacePolicy")
                 .getAsString())
         .isEqualTo("Retain");
-    assertThat(
-            Files.readString(
-                InstalledTools.projectFolder().resolve("docs/reference/configuration.md")))
+    assertThat(Files.readString(Repository.file("docs/reference/configuration.md")))
         .contains("aws cloudwatch delete-alarms --alarm-names STACK-OLD_NAME-TooOldAlarm");
   }
 
@@ -365,7 +363,7 @@ final class TemplateTest {
   @ParameterizedTest
   @ValueSource(strings = {"template.yaml", "replica.yaml"})
   void keysWithColonsAreQuotedInFlowMappings(String file) throws IOException {
-    assertThat(Files.readAllLines(InstalledTools.projectFolder().resolve(file)))
+    assertThat(Files.readAllLines(Repository.file(file)))
         .filteredOn(line -> line.matches(".*(\\{|, )\\w+:[\\w/-]+: .*"))
         .isEmpty();
   }

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Version;
 
 /**
- * The version of vault-snapshot that a stack runs. The number is defined only in pom.xml and isn't
- * in the template, so the stack's functions have to report it.
+ * The version of vault-snapshot that a stack runs. The number is defined only in parent/pom.xml and
+ * isn't in the template, so the stack's functions have to report it.
  *
  * @param number the version number, or empty if no function has reported it since the last
  *     deployment

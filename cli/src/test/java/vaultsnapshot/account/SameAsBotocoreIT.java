@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.FakeAws;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -30,7 +31,7 @@ import vaultsnapshot.support.servers.LocalAws;
  */
 final class SameAsBotocoreIT {
   @AutoClose private static final FakeAws AWS = new FakeAws();
-  private static final Path TESTS = InstalledTools.projectFolder().resolve("src/test");
+  private static final Path TESTS = Repository.file("cli/src/test");
 
   @TempDir private Path home;
 

@@ -11,7 +11,7 @@ import vaultsnapshot.support.GoldenFile;
 
 /** Generates the CLI reference from each command's help, and compares it with the manual's copy. */
 final class CliReferenceTest {
-  private static final String UPDATE = "./mvnw test -Dtest=CliReferenceTest -Dgolden=update";
+  private static final String UPDATE = "./test CliReferenceTest -Dgolden=update";
 
   @Test
   void referenceMatchesTheHelp() throws IOException {

@@ -32,6 +32,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -41,7 +42,8 @@ import vaultsnapshot.support.servers.Waiting;
 
 /** Runs the packaged command line with a real OpenBao and a local S3. */
 final class CommandLineIT {
-  private static final String VAULT = "src/test/resources/vault-1.21.4/snapshot.snap";
+  private static final String VAULT =
+      Repository.relativeFile("src/test/resources/vault-1.21.4/snapshot.snap").toString();
 
   private static final String OF_PROD = "prod/20201122T020000Z.snap";
   private static final String OF_TEST = "test/20201122T020000Z.snap";

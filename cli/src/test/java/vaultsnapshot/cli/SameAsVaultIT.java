@@ -25,11 +25,11 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ConnectProxy;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Listeners;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.Product;
@@ -333,8 +333,7 @@ final class SameAsVaultIT {
     assertThat(error)
         .contains(observed, ConnectionHelp.SEE_TABLE)
         .doesNotContain("ca_cert", "client_cert", "login page", "api_addr", "no error message");
-    assertThat(
-            Files.readAllLines(InstalledTools.projectFolder().resolve("docs/recover/network.md")))
+    assertThat(Files.readAllLines(Repository.file("docs/recover/network.md")))
         .anyMatch(row -> row.startsWith("|") && row.contains(observed) && row.contains(cause));
   }
 

@@ -31,6 +31,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -288,8 +289,7 @@ final class DeployIT {
             Page.read("docs/operate/backup.md").section("With the AWS CLI").commands(),
             Page.read("docs/operate/alarms.md").section("Start an audit now").commands(),
             "jq . answer.json audit.json\n");
-    Files.createSymbolicLink(
-        folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));
+    Files.createSymbolicLink(folder.resolve("events"), Repository.file("events"));
     try (LocalCluster cluster = LocalCluster.start(1)) {
       cluster.ca().writePem(folder.resolve("vault-ca.pem"));
       Map<String, String> environment = new HashMap<>(stack.aws().environment());

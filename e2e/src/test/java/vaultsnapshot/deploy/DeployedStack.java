@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -193,10 +194,15 @@ final class DeployedStack implements AutoCloseable {
 
   /** Copies what the commands need of a clone, with a schedule that the tests can wait for. */
   private void writeProject() throws IOException, InterruptedException {
-    Files.createDirectories(project.resolve("src"));
     type(
-        "from='%s'; cp -R \"$from\"/{.mvn,events,pom.xml,src/test/resources/samconfig.toml,template.yaml} .; cp -R \"$from/src/main\" src"
-            .formatted(InstalledTools.projectFolder()));
+        """
+        from='%s'
+        cp -R "$from"/{.mvn,events,pom.xml,src/test/resources/samconfig.toml,template.yaml} .
+        for part in src/main parent/pom.xml cli/pom.xml cli/src/main e2e/pom.xml; do
+          mkdir -p "$(dirname "$part")" && cp -R "$from/$part" "$part"
+        done
+        """
+            .formatted(Repository.ROOT));
     Path config = project.resolve("samconfig.toml");
     Files.writeString(
         config,

@@ -14,11 +14,11 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** References to the project's own pages resolve. External URLs aren't checked. */
 final class LinksTest {
-  private static final Path PROJECT = InstalledTools.projectFolder();
+  private static final Path PROJECT = Repository.ROOT;
   private static final Path INDEX = PROJECT.resolve("docs/README.md");
 
   /** Listed by name, because users keep snapshots and secrets in the project's directory. */
@@ -32,9 +32,17 @@ final class LinksTest {
           "README.md",
           "SECURITY.md",
           "bench",
+          "cli/pom.xml",
+          "cli/src/main",
+          "cli/src/test/java",
+          "cli/src/test/python",
           "demo",
           "docs",
           "drill",
+          "e2e/pom.xml",
+          "e2e/src/test/java",
+          "e2e/src/test/python",
+          "parent/pom.xml",
           "pom.xml",
           "replica.yaml",
           "src/main",

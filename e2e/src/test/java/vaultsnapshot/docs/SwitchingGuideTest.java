@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.template.ExampleStack;
 
 /** A team's old backup job must keep working while they switch to the function. */
@@ -19,9 +19,9 @@ final class SwitchingGuideTest {
             .orElseThrow();
 
     assertThat(policy).containsPattern("s3:PutObject\", \"Resource\": \"[^\"]*:backups/new/\\*\"");
-    assertThat(Files.readString(Path.of("docs/recover/existing-backups.md")))
+    assertThat(Files.readString(Repository.file("docs/recover/existing-backups.md")))
         .contains("separate prefix", "If-None-Match");
-    assertThat(Files.readString(Path.of("docs/setup/existing-bucket.md")))
+    assertThat(Files.readString(Repository.file("docs/setup/existing-bucket.md")))
         .contains("If-None-Match");
   }
 }

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
@@ -264,7 +264,7 @@ final class TutorialIT {
     variables.put("AWS_EC2_METADATA_DISABLED", "true");
     variables.put("HOME", folder.toString());
     variables.put("PATH", bin + ":" + System.getenv("PATH"));
-    variables.put("PYTHONPATH", InstalledTools.projectFolder().resolve("tools").toString());
+    variables.put("PYTHONPATH", Repository.file("tools").toString());
     variables.put("TERM", "vt100");
     return variables;
   }

@@ -9,7 +9,8 @@ import java.util.Objects;
 /** The version of this program. */
 public final class Version {
   /**
-   * The version in {@code pom.xml}, which Maven copies into the classpath resource {@code version}.
+   * The version in {@code parent/pom.xml}, which Maven copies into the classpath resource {@code
+   * version}.
    */
   public static final String NUMBER = read();
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.RecordedSnapshots;
 
 final class SpareKeyTest {
   private static final String RECORDED =
-      new String(OpenableSnapshots.read("awskms-spare-key.json"), StandardCharsets.UTF_8);
+      new String(RecordedSnapshots.read("awskms-spare-key.json"), StandardCharsets.UTF_8);
 
   @Test
   void layoutOfTheFileDoesNotMatter() throws ExplainedException {

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.Repository;
 
 final class VersionTest {
   @Test
   void versionEqualsTheOneInThePom() throws IOException {
-    assertThat(Files.readString(Path.of("pom.xml")))
-        .contains(
-            "<artifactId>vault-snapshot-lambda</artifactId>\n  <version>"
-                + Version.NUMBER
-                + "</version>");
+    assertThat(Files.readString(Repository.file("parent/pom.xml")))
+        .contains("<revision>" + Version.NUMBER + "</revision>");
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.event.BackupRequest.Action;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.Seed;
 
 final class EventReaderTest {
@@ -26,7 +26,7 @@ final class EventReaderTest {
 
   @Test
   void scheduledEventSetsTheBackupTime() throws IOException {
-    assertThat(read(Files.readString(Path.of("events/scheduled.json"))))
+    assertThat(read(Files.readString(Repository.file("events/scheduled.json"))))
         .isEqualTo(
             new BackupRequest(
                 Action.BACKUP,

@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,6 +34,7 @@ import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.AuditReport.Problem;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.template.ExampleStack;
 
@@ -160,7 +160,7 @@ final class AuditTest {
     assertThat(checksums.find()).isTrue();
     // That release reported younger uploads, and in other words.
     String stored =
-        Files.readString(Path.of("src/test/resources/audit-record-0.10.json"))
+        Files.readString(Repository.file("src/test/resources/audit-record-0.10.json"))
             .replace(FakeBucket.UPLOAD_START, time(MONTHLY).toString())
             .replaceFirst(
                 "Add the lifecycle rule \\w+ to the bucket, or run", "To delete them, run");

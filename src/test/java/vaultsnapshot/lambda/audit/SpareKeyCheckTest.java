@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.RecordedSnapshots;
 
 final class SpareKeyCheckTest {
   private static final String KEY = "prod/spare-keys/first.json";
   private static final Instant START = Instant.parse("2026-11-04T06:00:00Z");
-  private static final byte[] SPARE = OpenableSnapshots.read("awskms-spare-key.json");
+  private static final byte[] SPARE = RecordedSnapshots.read("awskms-spare-key.json");
 
   @AutoClose private final FakeBucket bucket = new FakeBucket();
   private int day;
 
   @BeforeEach
   void fill() throws Exception {
-    bucket.put("prod/20261101T000000Z.snap", OpenableSnapshots.read("awskms.snap"), Map.of());
+    bucket.put("prod/20261101T000000Z.snap", RecordedSnapshots.read("awskms.snap"), Map.of());
     bucket.put(KEY, SPARE, Map.of());
     assertThat(audit()).isEmpty();
   }
@@ -69,12 +69,12 @@ final class SpareKeyCheckTest {
   @Test
   void misfitStaysReportedWhileTheNewestSnapshotCantBeRead() throws Exception {
     bucket.put(
-        "prod/20261102T000000Z.snap", OpenableSnapshots.read("vault-1.15.3-awskms.snap"), Map.of());
+        "prod/20261102T000000Z.snap", RecordedSnapshots.read("vault-1.15.3-awskms.snap"), Map.of());
     assertThat(audit()).singleElement().asString().contains("root key or KMS key has changed");
     bucket.put("prod/20261103T000000Z.snap", new byte[] {1}, Map.of());
     assertThat(audit()).hasSize(1);
     // The cluster has moved to unseal keys.
-    bucket.put("prod/20261104T000000Z.snap", OpenableSnapshots.read("snapshot.snap"), Map.of());
+    bucket.put("prod/20261104T000000Z.snap", RecordedSnapshots.read("snapshot.snap"), Map.of());
     assertThat(audit()).isEmpty();
   }
 
@@ -82,7 +82,7 @@ final class SpareKeyCheckTest {
   @Test
   void otherKmsKeyInTheChecksumsIsReported() throws Exception {
     bucket.put(
-        "prod/20261102T000000Z.snap", OpenableSnapshots.withOtherKmsKey(false, true), Map.of());
+        "prod/20261102T000000Z.snap", RecordedSnapshots.withOtherKmsKeyInChecksums(), Map.of());
 
     assertThat(audit()).singleElement().asString().contains("root key or KMS key has changed");
   }

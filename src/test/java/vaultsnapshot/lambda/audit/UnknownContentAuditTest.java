@@ -17,8 +17,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.RecordedSnapshots;
 import vaultsnapshot.template.ExampleStack;
 
 /** The server is upgraded to a version whose snapshots this release doesn't fully know. */
@@ -49,7 +48,7 @@ final class UnknownContentAuditTest {
 
   @Test
   void movedSealIsReported() throws Exception {
-    backUp(CraftedSnapshot.ofOpenBao().withMovedSeal().archive());
+    backUp(RecordedSnapshots.withMovedSeal());
 
     assertThat(problems(audit())).singleElement().asString().contains("core/seals/");
   }
@@ -80,7 +79,7 @@ final class UnknownContentAuditTest {
   void problemEndsWithAKnownSnapshot() throws Exception {
     backUp(withMember());
     audit();
-    backUp(OpenableSnapshots.read("snapshot.snap"));
+    backUp(RecordedSnapshots.read("snapshot.snap"));
 
     assertThat(audit().problems()).isEmpty();
   }
@@ -96,7 +95,7 @@ final class UnknownContentAuditTest {
   }
 
   private static byte[] withMember() {
-    return ExtraMember.addTo(OpenableSnapshots.read("snapshot.snap"));
+    return ExtraMember.addTo(RecordedSnapshots.read("snapshot.snap"));
   }
 
   private void backUp(byte[] archive) throws Exception {

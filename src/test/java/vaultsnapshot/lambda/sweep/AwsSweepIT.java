@@ -68,7 +68,7 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.RecordedSnapshots;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalAws;
@@ -178,7 +178,7 @@ final class AwsSweepIT {
   @TestFactory
   Stream<DynamicTest> audit() throws Exception {
     Map<String, byte[]> history = new HashMap<>();
-    history.put(SPARE_KEY, OpenableSnapshots.read("awskms-spare-key.json"));
+    history.put(SPARE_KEY, RecordedSnapshots.read("awskms-spare-key.json"));
     try (SweepBucket bucket = new SweepBucket()) {
       bucket.put(SPARE_KEY, history.get(SPARE_KEY), Map.of());
       audit(bucket, direct, NOW.minus(Duration.ofMinutes(30)));
@@ -233,7 +233,7 @@ final class AwsSweepIT {
 
   @Test
   void spareKeyIsStoredDespiteAnEmptyResponse() throws Exception {
-    String json = new String(OpenableSnapshots.read("awskms-spare-key.json"), UTF_8);
+    String json = new String(RecordedSnapshots.read("awskms-spare-key.json"), UTF_8);
     for (BadResponse response : List.of(EMPTY_200, EMPTY_200_AFTER_WRITE)) {
       try (SweepBucket bucket = new SweepBucket()) {
         AtomicInteger left = proxy.fault(1, _ -> true, sent -> response.answer(proxy, sent));

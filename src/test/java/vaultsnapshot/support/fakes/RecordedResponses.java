@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import mockwebserver3.MockResponse;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** Responses of a real Vault 1.21.4, read from answers.md. */
 public final class RecordedResponses {
@@ -40,7 +40,7 @@ public final class RecordedResponses {
 
   private static String text() {
     try {
-      return Files.readString(InstalledTools.projectFolder().resolve(RECORDS));
+      return Files.readString(Repository.file(RECORDS));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }

@@ -1,21 +1,33 @@
 package vaultsnapshot.support.fakes;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.io.output.CloseShieldOutputStream;
+import vaultsnapshot.core.archive.Sha256;
 
 /** Valid snapshots of any size, in the format of OpenBao 2.7. */
 public final class SyntheticSnapshot {
   /** By default, Raft storage accepts entries of up to 1 MiB. */
   private static final int MAX_VALUE_BYTES = 900_000;
+
+  private static final int BUFFER_BYTES = 1 << 16;
 
   private SyntheticSnapshot() {}
 
@@ -80,17 +92,44 @@ public final class SyntheticSnapshot {
         "ConfigurationIndex":1,"Size":%d}
         """
             .formatted(index, stateBytes);
-    ArchiveWriter.write(
-        out,
-        Instant.now(),
-        meta,
-        stateBytes,
-        state -> {
-          for (byte[] entry : entries) {
-            state.write(entry);
+    TarArchiveOutputStream tar = new TarArchiveOutputStream(uncompressedGzip(out));
+    tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
+    FileTime now = FileTime.from(Instant.now().truncatedTo(ChronoUnit.SECONDS));
+    String metaHash = member(tar, now, "meta.json", List.of(meta.getBytes(StandardCharsets.UTF_8)));
+    String stateHash = member(tar, now, "state.bin", entries);
+    String sums = metaHash + "  meta.json\n" + stateHash + "  state.bin\n";
+    member(tar, now, "SHA256SUMS", List.of(sums.getBytes(StandardCharsets.UTF_8)));
+    member(tar, now, "SHA256SUMS.sealed", List.of(new byte[] {1, 2, 3, 4}));
+    tar.close();
+  }
+
+  /** OpenBao doesn't compress either. Closing the result leaves {@code out} open. */
+  private static OutputStream uncompressedGzip(OutputStream out) throws IOException {
+    GZIPOutputStream gzip =
+        new GZIPOutputStream(CloseShieldOutputStream.wrap(out), BUFFER_BYTES) {
+          {
+            def.setLevel(Deflater.NO_COMPRESSION);
           }
-        },
-        _ -> new byte[] {1, 2, 3, 4});
+        };
+    return new BufferedOutputStream(gzip, BUFFER_BYTES);
+  }
+
+  /** Adds a file that consists of these parts, and returns its SHA-256. */
+  private static String member(
+      TarArchiveOutputStream tar, FileTime time, String name, List<byte[]> parts)
+      throws IOException {
+    TarArchiveEntry header = new TarArchiveEntry(name);
+    header.setMode(0600);
+    header.setModTime(time);
+    header.setSize(parts.stream().mapToLong(part -> part.length).sum());
+    tar.putArchiveEntry(header);
+    MessageDigest sha256 = Sha256.newDigest();
+    for (byte[] part : parts) {
+      tar.write(part);
+      sha256.update(part);
+    }
+    tar.closeArchiveEntry();
+    return HexFormat.of().formatHex(sha256.digest());
   }
 
   /** Returns the length and the Protobuf message {@code StorageEntry{1: Key, 2: Value}}. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import vaultsnapshot.support.Repository;
 
 /**
  * The Vault policy and AppRole that {@code docs/setup/manual-setup.md} tells the reader to create.
@@ -24,8 +25,7 @@ public record InstallGuide(VaultPolicy policy, Map<String, Object> roleSettings)
   /** Reads {@code docs/setup/manual-setup.md}. */
   public static InstallGuide read() {
     try {
-      String page =
-          Files.readString(InstalledTools.projectFolder().resolve("docs/setup/manual-setup.md"));
+      String page = Files.readString(Repository.file("docs/setup/manual-setup.md"));
       return new InstallGuide(
           VaultPolicy.parse(find(POLICY, page)),
           Arrays.stream(find(ROLE, page).strip().split(" +"))

@@ -9,15 +9,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.support.Repository;
 
 /** Finds the programs that {@code tools/install} installs. */
 public final class InstalledTools {
   private InstalledTools() {}
-
-  /** Returns the project's root folder. */
-  public static Path projectFolder() {
-    return Path.of(System.getProperty("basedir", "")).toAbsolutePath();
-  }
 
   /** Returns the OpenBao server. The variable {@code BAO_BINARY} selects another one. */
   public static Path openBao() {
@@ -126,15 +122,16 @@ public final class InstalledTools {
     return installed("linters", "bin/python");
   }
 
-  /** Returns the jar that {@code mvn -Pcli package} builds. */
+  /** Returns the jar that {@code ./mvnw -f parent package} builds. */
   public static Path commandLineJar() {
-    Path target = projectFolder().resolve("target");
+    Path target = Repository.file("target");
     try (Stream<Path> files = Files.list(target)) {
       return files
           .filter(file -> file.getFileName().toString().endsWith("-cli.jar"))
           .max(Comparator.comparingLong(jar -> jar.toFile().lastModified()))
           .orElseThrow(() ->
-              new TestServerException("No -cli.jar in " + target + ". Run: mvn -Pcli package"));
+              new TestServerException(
+                  "No -cli.jar in " + target + ". Run: ./mvnw -f parent package"));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

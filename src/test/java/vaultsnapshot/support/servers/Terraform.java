@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import vaultsnapshot.support.Repository;
 
 /** Runs OpenTofu with the configuration in {@code src/test/resources/terraform}. */
 public final class Terraform implements AutoCloseable {
@@ -27,7 +28,7 @@ public final class Terraform implements AutoCloseable {
     this.variables.put("TF_CLI_ARGS", "-no-color");
     // With parallel writes, an apply can fail with "group already exists" in an empty cluster.
     this.variables.put("TF_CLI_ARGS_apply", "-parallelism=1");
-    Path source = InstalledTools.projectFolder().resolve("src/test/resources/terraform");
+    Path source = Repository.file("src/test/resources/terraform");
     try {
       for (String name : List.of("main.tf", "ci.pub", "team")) {
         Files.createSymbolicLink(folder.resolve(name), source.resolve(name));

@@ -60,7 +60,8 @@ final class RestoreDialogsIT {
     play("terminal", "own --no-backup", "own-keys 127.0.0.1");
     play("script", "other --move --no-backup --confirm 127.0.0.1", "other-keys own-keys");
 
-    GoldenFile.assertMatches("src/test/resources/plans/restore-dialogs.txt", transcript.toString());
+    GoldenFile.assertMatches(
+        "cli/src/test/resources/plans/restore-dialogs.txt", transcript.toString());
   }
 
   private void play(String mode, String arguments, String answers) throws IOException {

@@ -31,7 +31,7 @@ import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 
@@ -162,9 +162,7 @@ final class ColleaguesIT {
 
   @Test
   void manualGetsOneFieldBack() throws IOException, InterruptedException {
-    String page =
-        Files.readString(
-            InstalledTools.projectFolder().resolve("docs/recover/fields-and-versions.md"));
+    String page = Files.readString(Repository.file("docs/recover/fields-and-versions.md"));
     String commands =
         page.replaceFirst("(?s).*## Fields.*?```sh\n(.*?)```.*", "$1")
             .replace("./vault-snapshot", CommandLineProcess.inShell(LocalAws.shared()) + " < keys")

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.GoldenFile;
+import vaultsnapshot.support.Repository;
 
 final class RequiredCapabilitiesTest {
   private static final String PAGE = "docs/reference/policies.md";
@@ -21,7 +22,7 @@ final class RequiredCapabilitiesTest {
     Iterator<RequiredCapabilities> tasks = List.of(RequiredCapabilities.values()).iterator();
     String page =
         Pattern.compile("(?s)```hcl.*?```")
-            .matcher(Files.readString(GoldenFile.of(PAGE)))
+            .matcher(Files.readString(Repository.file(PAGE)))
             .replaceAll(_ -> tasks.hasNext() ? block(tasks.next()) : namespaceBlock());
 
     assertThat(tasks).isExhausted();

@@ -25,6 +25,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.Seed;
 
 /**
@@ -32,7 +33,8 @@ import vaultsnapshot.support.Seed;
  * $SAMPLES} has a snapshot of a new Consul server, and the beginning of an OpenBao node's raft.db.
  */
 final class ForeignFileTest {
-  private static final Path SNAPSHOT = Path.of("src/test/resources/openbao-2.7.2/snapshot.snap");
+  private static final Path SNAPSHOT =
+      Repository.file("src/test/resources/openbao-2.7.2/snapshot.snap");
   private static final String NAME = "-it's $(one).snap";
 
   /** {@code $F} is the file to make, and the folder {@code a} has the snapshot's four files. */
@@ -325,7 +327,9 @@ printf '7z\\274\\257' # 1
     ProcessBuilder shell = new ProcessBuilder("bash", "-eo", "pipefail", "-c", command);
     shell.environment().put("F", "./" + NAME);
     shell.environment().put("GNUPGHOME", folder.resolve("g").toString());
-    shell.environment().put("SAMPLES", SNAPSHOT.toAbsolutePath().getParent() + "/../foreign");
+    shell
+        .environment()
+        .put("SAMPLES", Repository.file("cli/src/test/resources/foreign").toString());
     Process process =
         shell
             .directory(folder.toFile())

@@ -25,11 +25,13 @@ import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.RecordedSnapshots;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Snapshots of former test clusters, with their unseal keys. */
 public final class OpenableSnapshots {
-  private static final Path FOLDER = Path.of("src/test/resources/openable");
+  private static final Path FOLDER = Repository.relativeFile("src/test/resources/openable");
 
   private OpenableSnapshots() {}
 
@@ -55,11 +57,7 @@ public final class OpenableSnapshots {
   }
 
   public static byte[] read(String name) {
-    try {
-      return Files.readAllBytes(file(name));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return RecordedSnapshots.read(name);
   }
 
   public static SealedSnapshot sealed(byte[] archive) throws IOException {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.support.Repository;
 
 final class TestedVersionsTest {
   private static final Pattern NUMBER = Pattern.compile("\\d+\\.\\d+");
@@ -23,9 +24,9 @@ final class TestedVersionsTest {
   void listHasTheServersAndRecordingsOfTheTests() throws IOException {
     Set<String> used = new HashSet<>();
     for (String name : List.of("openbao.txt", "vault.txt", "old-vault.txt", "old-openbao.txt")) {
-      used.add(minor(Files.readAllLines(Path.of("tools/requirements", name)).getFirst()));
+      used.add(minor(Files.readAllLines(Repository.file("tools/requirements/" + name)).getFirst()));
     }
-    try (Stream<Path> files = Files.walk(Path.of("src/test/resources"))) {
+    try (Stream<Path> files = Files.walk(Repository.file("src/test/resources"))) {
       files
           .map(file -> file.getFileName().toString())
           .filter(name -> name.matches("(vault|openbao)-\\d.*"))
@@ -38,7 +39,7 @@ final class TestedVersionsTest {
   @Test
   void pageHasTheSameList() throws IOException {
     Stream<String> rows =
-        Files.readAllLines(Path.of("docs/reference/versions.md")).stream()
+        Files.readAllLines(Repository.file("docs/reference/versions.md")).stream()
             .filter(line -> line.matches("\\| (Vault|OpenBao) \\d.*"))
             .map(TestedVersionsTest::minor);
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /** Reads the manual's table of checks. */
 final class ManualTable {
@@ -22,7 +22,7 @@ final class ManualTable {
   }
 
   static Optional<String> lineWith(String text) throws IOException {
-    return Files.readAllLines(InstalledTools.projectFolder().resolve(PAGE)).stream()
+    return Files.readAllLines(Repository.file(PAGE)).stream()
         .filter(line -> line.contains(text))
         .findFirst();
   }

@@ -8,7 +8,6 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalIssuer;
@@ -80,7 +80,8 @@ public final class FieldTrials {
 
   public static JsonObject table(String name) {
     try {
-      return Json.object(Files.readString(Path.of("src/test/resources/fields", name + ".json")))
+      return Json.object(
+              Files.readString(Repository.file("cli/src/test/resources/fields/" + name + ".json")))
           .orElseThrow();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

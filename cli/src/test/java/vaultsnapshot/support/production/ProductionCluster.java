@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.HaProxy;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -86,8 +87,7 @@ public final class ProductionCluster implements AutoCloseable {
     root.post("sys/auth/userpass", Json.of("type", "userpass"));
     adminToken = logInThroughGroup("admin", List.of(allowingAll("*")));
     clientToken = logInThroughGroup("app", List.of(allowingAll(WorkingClients.MOUNT + "*")));
-    String page =
-        Files.readString(InstalledTools.projectFolder().resolve("docs/reference/policies.md"));
+    String page = Files.readString(Repository.file("docs/reference/policies.md"));
     operatorToken =
         logInThroughGroup(
             "operator", POLICY.matcher(page).results().map(block -> block.group(1)).toList());

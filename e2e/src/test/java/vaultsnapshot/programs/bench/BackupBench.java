@@ -31,6 +31,7 @@ import okio.BufferedSink;
 import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
 import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -76,7 +77,7 @@ final class BackupBench {
       String aws =
           InstalledTools.localstackPython()
               + " -m awscli s3 cp --only-show-errors - s3://bench/curl";
-      Path thisVersion = InstalledTools.projectFolder().resolve("target/function");
+      Path thisVersion = Repository.file("target/function");
       Map<String, String> throughTmp = new HashMap<>(environment);
       throughTmp.put("STAGING", "tmp");
       Map<String, Candidate.Run> runs = new LinkedHashMap<>();

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.InstalledTools;
 
 /** Starts the command as the archives for Linux do. */
 final class CommandJvm {
-  private static final Path LAUNCHER =
-      InstalledTools.projectFolder().resolve("src/main/assembly/vault-snapshot");
+  private static final Path LAUNCHER = Repository.file("cli/src/main/assembly/vault-snapshot");
 
   /** The launcher's options for memory and for the compiler. */
   private static final Pattern OPTION = Pattern.compile("-Xmn\\w+|-XX:(\\+UseSerialGC|\\w+=\\d+)");

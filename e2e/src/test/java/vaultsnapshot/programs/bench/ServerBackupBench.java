@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /**
  * Measures a backup of a real server beside a download that discards the snapshot, and estimates
@@ -68,7 +68,7 @@ public final class ServerBackupBench {
           () -> {
             Cost cost =
                 BackupBench.invoke(
-                    InstalledTools.projectFolder().resolve("target/function"),
+                    Repository.file("target/function"),
                     BackupBench.environment(cluster.server().vaultAddress(), s3, cluster.folder()));
             s3.forgetRequests();
             return cost;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.programs.bench.SampleSnapshots.Command;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
@@ -25,7 +25,7 @@ public final class StartupBench {
    * @param arguments the size of the snapshots in MB, and the baseline's directory
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    String script = script(InstalledTools.projectFolder());
+    String script = script(Repository.ROOT);
     String otherScript = script(Path.of(arguments[1]));
     List<String> rows = new ArrayList<>();
     try (WorkFolder folder = WorkFolder.temporary("bench")) {

@@ -18,9 +18,9 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.StartUpCache;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.Events;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
@@ -100,7 +100,7 @@ public final class Demo {
     variables.putAll(SamCli.serverVariables(vault.leader().address(), LocalAws.shared()));
     String text =
         new GsonBuilder().setPrettyPrinting().create().toJson(Map.of("Parameters", variables));
-    Path project = InstalledTools.projectFolder();
+    Path project = Repository.ROOT;
     Files.writeString(project.resolve(VARIABLES_FILE), text);
     String command = "sam local invoke SnapshotFunction --env-vars " + VARIABLES_FILE;
     say("");

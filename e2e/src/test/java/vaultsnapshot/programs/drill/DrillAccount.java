@@ -11,6 +11,7 @@ import java.util.Map;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -39,7 +40,7 @@ final class DrillAccount implements AutoCloseable {
 
   /** Installs SAM CLI, and a directory {@code project} in which {@code sam build} has run. */
   static void installSam(RecoveryHost host) throws IOException {
-    Path source = InstalledTools.projectFolder();
+    Path source = Repository.ROOT;
     host.install(
         "sam",
         "SAM_CLI_TELEMETRY=0 exec '%s' -m samcli \"$@\"".formatted(InstalledTools.samPython()));

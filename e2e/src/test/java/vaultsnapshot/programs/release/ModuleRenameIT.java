@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
@@ -44,7 +44,7 @@ final class ModuleRenameIT {
   }
 
   private static String vaultResources() throws IOException {
-    String login = Files.readString(InstalledTools.projectFolder().resolve("terraform/login.tf"));
+    String login = Files.readString(Repository.file("terraform/login.tf"));
     return INPUTS
         + login
             .substring(login.indexOf("resource \"vault_"))

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.lambda.LambdaClient;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
@@ -97,11 +97,11 @@ public final class TryModuleChanges {
     project.type(
         """
         mkdir previous
-        cp -R '%s/src/test/resources/terraform-module-0.6' previous/terraform
+        cp -R '%s/e2e/src/test/resources/terraform-module-0.6' previous/terraform
         cp %2$s/function.zip previous
         grep -v '^ *#' %2$s/template.yaml > previous/template.yaml
         """
-            .formatted(InstalledTools.projectFolder(), ARCHIVE));
+            .formatted(Repository.ROOT, ARCHIVE));
     set("ClusterName", "production");
     set("VaultAddr", vault.vaultAddress());
     set("AlarmEmail", "you@example.com");

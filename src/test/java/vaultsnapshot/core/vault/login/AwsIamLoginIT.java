@@ -33,6 +33,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -241,7 +242,7 @@ final class AwsIamLoginIT {
   }
 
   private static String startSts(String region) throws IOException {
-    Path script = InstalledTools.projectFolder().resolve("src/test/python/sts_stub.py");
+    Path script = Repository.file("src/test/python/sts_stub.py");
     Process stub =
         folder.start(
             new ProcessBuilder(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.TestServerException;
@@ -42,7 +42,7 @@ final class FunctionJvm {
     Path taskRoot = options.taskRoot().toAbsolutePath();
     if (!Files.isDirectory(taskRoot)) {
       throw new TestServerException(
-          taskRoot + " doesn't exist. Build it with this command: mvn -Pintegration package");
+          taskRoot + " doesn't exist. Build it with this command: ./mvnw -Pintegration package");
     }
     ProcessBuilder builder =
         new ProcessBuilder(command(options, client, folder)).directory(taskRoot.toFile());
@@ -84,7 +84,7 @@ final class FunctionJvm {
 
   private static List<String> plainClient(FunctionOptions options) {
     Path function = options.taskRoot().toAbsolutePath();
-    Path tests = InstalledTools.projectFolder().resolve("target/test-classes");
+    Path tests = Repository.file("target/test-classes");
     return List.of(
         "-cp",
         "%s:%s/lib/*:%s".formatted(function, function, tests),
@@ -113,10 +113,10 @@ final class FunctionJvm {
   }
 
   private static Path runtimeClient() {
-    Path folder = InstalledTools.projectFolder().resolve("target").resolve("runtime-client");
+    Path folder = Repository.file("target/runtime-client");
     if (!Files.isDirectory(folder)) {
       throw new TestServerException(
-          folder + " doesn't exist. Build it with this command: mvn -Pintegration package");
+          folder + " doesn't exist. Build it with this command: ./mvnw -Pintegration package");
     }
     return folder;
   }

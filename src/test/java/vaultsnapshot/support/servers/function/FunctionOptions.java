@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalAws;
 
 /**
@@ -27,8 +27,7 @@ public record FunctionOptions(
 
   /** Returns the backup function from {@code target/function}, with 512 MB. */
   public static FunctionOptions packaged(Map<String, String> environment) {
-    return of(
-        InstalledTools.projectFolder().resolve("target/function"), SNAPSHOT_HANDLER, environment);
+    return of(Repository.file("target/function"), SNAPSHOT_HANDLER, environment);
   }
 
   /** Returns a function with 512 MB. */

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.Repository;
 
 /**
  * Runs the functions that are deployed to LocalStack, as processes instead of containers.
@@ -65,7 +65,7 @@ public final class LambdaHost implements AutoCloseable {
   public Map<String, String> localstackEnvironment() {
     return Map.of(
         "PYTHONPATH",
-        InstalledTools.projectFolder().resolve("src/test/python").toString(),
+        Repository.file("src/test/python").toString(),
         "LAMBDA_RUNTIME_EXECUTOR",
         "lambda-host",
         "LAMBDA_HOST",

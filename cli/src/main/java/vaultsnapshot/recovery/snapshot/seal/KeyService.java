@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  *   <li>Implement this interface in a new class. {@code AwsKms} is an example, and {@code
  *       AwsKmsTest} tests it with a fake server.
  *   <li>Add the class to {@link #all}.
- *   <li>If it needs a library, add that to {@code pom.xml} with the scope {@code provided}, so that
- *       only the CLI gets it. {@code ./test --all} prints the library's line for {@code
+ *   <li>If it needs a library, add that to {@code cli/pom.xml}, and its version to {@code
+ *       parent/pom.xml}. {@code ./test --all} prints the library's line for {@code
  *       tools/requirements/libraries.txt}.
  *   <li>Name the seal in {@code README.md} (Limits), {@code docs/recover/keys.md} and {@code
  *       docs/operate/move.md}.

@@ -32,7 +32,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.saved.PlanMacs;
-import vaultsnapshot.support.GoldenFile;
+import vaultsnapshot.support.Repository;
 
 final class ShowCommandTest {
   @TempDir private Path home;
@@ -127,14 +127,19 @@ final class ShowCommandTest {
   @Test
   void showsAPlanOfAnEarlierRelease() throws IOException {
     assertThat(
-            show(Files.readString(GoldenFile.of("src/test/resources/saved-plans/undo.json")), 0)
+            show(
+                    Files.readString(
+                        Repository.file("cli/src/test/resources/saved-plans/undo.json")),
+                    0)
                 .out())
         .contains("token_ttl: 1h -> 1m", "Downtime");
   }
 
   @Test
   void showsTheRecordOfARun() throws IOException {
-    assertThat(show(Files.readString(GoldenFile.of("src/test/resources/plans/undo.json")), 0).out())
+    assertThat(
+            show(Files.readString(Repository.file("cli/src/test/resources/plans/undo.json")), 0)
+                .out())
         .containsSubsequence("Plan:", "Result: partial", "4 written, 1 conflict");
   }
 
@@ -155,7 +160,7 @@ final class ShowCommandTest {
 
   @Test
   void noTextOfTheFileStartsALineOrControlsTheTerminal() throws IOException {
-    String text = Files.readString(GoldenFile.of("src/test/resources/saved-plans/undo.json"));
+    String text = Files.readString(Repository.file("cli/src/test/resources/saved-plans/undo.json"));
     Path file = home.resolve("edited.json");
     for (MatchResult string : Pattern.compile("\"[^\"]*\"").matcher(text).results().toList()) {
       Files.writeString(

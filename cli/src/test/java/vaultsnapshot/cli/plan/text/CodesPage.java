@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.support.GoldenFile;
+import vaultsnapshot.support.Repository;
 
 /** Generates the manual's tables of note codes from the first sentence of each message. */
 final class CodesPage {
@@ -71,7 +72,7 @@ final class CodesPage {
   }
 
   void assertIsCurrent() throws IOException {
-    String page = Files.readString(GoldenFile.of(PATH));
+    String page = Files.readString(Repository.file(PATH));
     assertThat(page).contains(MARKER);
     StringBuilder text = new StringBuilder(page.substring(0, page.indexOf(MARKER)) + MARKER);
     tables.forEach((heading, rows) -> {

@@ -49,14 +49,14 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.GoldenFile;
 
 /**
- * Compares screens with the files in {@code src/test/resources/plans}. {@code -Dgolden=update}
+ * Compares screens with the files in {@code cli/src/test/resources/plans}. {@code -Dgolden=update}
  * rewrites them.
  */
 final class PlanRendererTest {
   private static final Layout TERMINAL = new Layout(80);
 
   private static void assertGolden(String name, String actual) throws IOException {
-    GoldenFile.assertMatches("src/test/resources/plans/" + name, actual.strip() + "\n");
+    GoldenFile.assertMatches("cli/src/test/resources/plans/" + name, actual.strip() + "\n");
   }
 
   private static List<Line> screen(PlanReport report) {
@@ -237,7 +237,7 @@ final class PlanRendererTest {
             .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
       }
     }
-    GoldenFile.assertMatches("src/test/resources/note-messages.txt", text.toString());
+    GoldenFile.assertMatches("cli/src/test/resources/note-messages.txt", text.toString());
     page.assertIsCurrent();
   }
 

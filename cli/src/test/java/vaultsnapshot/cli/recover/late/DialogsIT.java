@@ -77,7 +77,7 @@ final class DialogsIT {
       text.append(play(dialogs.get(i), folder(i)));
     }
 
-    GoldenFile.assertMatches("src/test/resources/plans/dialogs.txt", text.toString());
+    GoldenFile.assertMatches("cli/src/test/resources/plans/dialogs.txt", text.toString());
   }
 
   private static String folder(int dialog) {

@@ -93,7 +93,7 @@ final class ScreensIT {
       throws Exception {
     String screen = type(command, answers);
     GoldenFile.assertMatches(
-        "src/test/resources/screens/" + name + ".txt",
+        "cli/src/test/resources/screens/" + name + ".txt",
         ("$ vault-snapshot " + command + "\n" + screen)
             .replace(cluster.variables().get("SNAPSHOT_BUCKET"), "BUCKET")
             .replaceAll("vault-cluster-\\w+", "NAME")

@@ -21,9 +21,9 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
@@ -38,8 +38,7 @@ import vaultsnapshot.support.servers.Waiting;
  * secret aside, with three versions of which the first is deleted. Never regenerate them.
  */
 final class ReleasedPlansIT {
-  private static final Path FIXTURES =
-      InstalledTools.projectFolder().resolve("src/test/resources/saved-plans");
+  private static final Path FIXTURES = Repository.file("cli/src/test/resources/saved-plans");
   @AutoClose private static OperatedCluster vault;
   private static ClusterKeys keys;
 

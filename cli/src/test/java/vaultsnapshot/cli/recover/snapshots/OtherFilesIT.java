@@ -18,11 +18,13 @@ import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalCluster;
 
 /** Each command says the same about a file that isn't a plain snapshot, and changes nothing. */
 final class OtherFilesIT {
-  private static final Path SNAPSHOT = Path.of("src/test/resources/openbao-2.7.2/snapshot.snap");
+  private static final Path SNAPSHOT =
+      Repository.relativeFile("src/test/resources/openbao-2.7.2/snapshot.snap");
   private static final String ENCRYPTED = "-----BEGIN PGP MESSAGE-----\n";
 
   @AutoClose private static final LocalCluster CLUSTER = LocalCluster.start(1);
