@@ -16,7 +16,7 @@ final class CliReferenceTest {
   @Test
   void referenceMatchesTheHelp() throws IOException {
 
-    List<CommandLine> commands = withSubcommands(HelpTest.commands()).toList();
+    List<CommandLine> commands = withSubcommands(CommandTree.commands()).toList();
     String expected =
         """
         # CLI reference

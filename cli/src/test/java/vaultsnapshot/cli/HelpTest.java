@@ -1,5 +1,6 @@
 package vaultsnapshot.cli;
 
+import static vaultsnapshot.cli.CommandTree.commands;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,18 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 
-public final class HelpTest {
+final class HelpTest {
   private static final int SCREEN_COLUMNS = 80;
 
   private final TestCommandLine cli = new TestCommandLine(Map.of());
-
-  public static CommandLine commands(String... typed) {
-    PrintStream none = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
-    return new Commands(
-            new CommandContext(
-                Map.of(), InputStream.nullInputStream(), none, none, false, InstantSource.system()))
-        .commandLine(typed);
-  }
 
   static Stream<String> names() {
     return withSubcommands(commands())

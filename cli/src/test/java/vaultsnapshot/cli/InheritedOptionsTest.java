@@ -27,7 +27,7 @@ final class InheritedOptionsTest {
   })
   void suggestedCommandInheritsExactlyTheOptionsThatItHas(
       CommandRenderer.Inherited setting, String option) {
-    assertThat(HelpTest.commands().getSubcommands().values())
+    assertThat(CommandTree.commands().getSubcommands().values())
         .filteredOn(command -> !EXEMPT.contains(command.getCommandName()))
         .filteredOn(command ->
             has(command, option)
@@ -55,7 +55,7 @@ final class InheritedOptionsTest {
             ParallelCalls.DEFAULT_THREADS,
             Optional.empty());
 
-    assertThat(HelpTest.commands().getSubcommands().values())
+    assertThat(CommandTree.commands().getSubcommands().values())
         .allSatisfy(command ->
             assertThat(renderer.inline(command.getCommandName()).contains("--history"))
                 .isEqualTo(has(command, "--history")));

@@ -30,7 +30,7 @@ public final class WrongPlaces {
 
   public static List<List<String>> ofAllCommands() {
     List<List<String>> places = new ArrayList<>();
-    add(HelpTest.commands().getCommandSpec(), places);
+    add(CommandTree.commands().getCommandSpec(), places);
     return places;
   }
 

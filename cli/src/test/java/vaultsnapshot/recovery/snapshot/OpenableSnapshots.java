@@ -1,5 +1,11 @@
 package vaultsnapshot.recovery.snapshot;
 
+import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.Cipher;
+import java.util.function.Consumer;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -97,7 +103,7 @@ public final class OpenableSnapshots {
           encrypted.put(
               key, plain.keyring().encrypt(key, json.toString().getBytes(StandardCharsets.UTF_8))));
     }
-    return ChangedSnapshotTest.change(entries -> entries.putAll(encrypted), true);
+    return changed(entries -> entries.putAll(encrypted), true);
   }
 
   public static OpenSnapshot vault() throws IOException {
@@ -155,5 +161,41 @@ public final class OpenableSnapshots {
 
   public static byte[] decode(String base64) {
     return Base64.getDecoder().decode(base64);
+  }
+
+  /** Returns {@code snapshot.snap} with changed entries and correct checksums. */
+  public static byte[] changed(Consumer<SortedMap<String, byte[]>> change, boolean sealAgain)
+      throws IOException, GeneralSecurityException {
+    SortedMap<String, byte[]> entries = new TreeMap<>();
+    byte[] sealedSums;
+    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("snapshot.snap")))) {
+      while (reader.next("")) {
+        entries.put(reader.key(), reader.value());
+      }
+      reader.archive().readSums();
+      sealedSums = reader.archive().readSealedSums();
+    }
+    change.accept(entries);
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    for (var entry : entries.entrySet()) {
+      state.writeBytes(SyntheticSnapshot.entry(entry.getKey().getBytes(StandardCharsets.UTF_8), entry.getValue()));
+    }
+    ArchiveBuilder archive = new ArchiveBuilder().state(state.toByteArray());
+    byte[] sums = archive.text(ArchiveBuilder.SUMS).getBytes(StandardCharsets.UTF_8);
+    return archive.sealed(sealAgain ? seal(sums) : sealedSums).build();
+  }
+
+  private static byte[] seal(byte[] sums) throws IOException, GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        new SecretKeySpec(shamirKey(), "AES"),
+        new GCMParameterSpec(128, new byte[12]));
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    ByteArrayOutputStream ciphertext = new ByteArrayOutputStream();
+    ciphertext.write(new byte[12]);
+    ciphertext.write(cipher.doFinal(sums));
+    SyntheticSnapshot.field(message, 1, ciphertext.toByteArray());
+    return message.toByteArray();
   }
 }

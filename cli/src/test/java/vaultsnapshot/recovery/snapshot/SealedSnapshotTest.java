@@ -32,7 +32,7 @@ final class SealedSnapshotTest {
       throws Exception {
     SealedSnapshot snapshot =
         sealed(
-            ChangedSnapshotTest.change(
+            OpenableSnapshots.changed(
                 entries -> {
                   ByteArrayOutputStream value = new ByteArrayOutputStream();
                   value.writeBytes(before.getBytes(US_ASCII));
@@ -52,7 +52,7 @@ final class SealedSnapshotTest {
     byte[] disguised = "{\"type\":[\"awskms\"]}".getBytes(US_ASCII);
     SealedSnapshot forged =
         sealed(
-            ChangedSnapshotTest.change(
+            OpenableSnapshots.changed(
                 entries -> entries.put("core/seal-config", disguised), true));
     assertThatThrownBy(forged::seal)
         .hasMessageContaining("core/seal-config' is stored in a format");

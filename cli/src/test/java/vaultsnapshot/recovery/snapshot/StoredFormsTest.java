@@ -37,7 +37,7 @@ final class StoredFormsTest {
   void unknownJson(String key, String content) throws Exception {
     byte[] value = OpenableSnapshots.openBao().keyring().encrypt(key, content.getBytes(UTF_8));
     OpenSnapshot snapshot =
-        OpenableSnapshots.sealed(ChangedSnapshotTest.change(all -> all.put(key, value), true))
+        OpenableSnapshots.sealed(OpenableSnapshots.changed(all -> all.put(key, value), true))
             .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
     assertThatThrownBy(
             () -> {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
-import vaultsnapshot.cli.HelpTest;
+import vaultsnapshot.cli.CommandTree;
 import vaultsnapshot.cli.selection.CheckTexts;
 import vaultsnapshot.recovery.snapshot.Provenance;
 
@@ -82,7 +82,7 @@ final class ReactionTest {
     assertThat(
             Pattern.compile("`([a-z][a-z-]*)").matcher(named).results().map(name -> name.group(1)))
         .hasSameElementsAs(
-            HelpTest.commands().getSubcommands().values().stream()
+            CommandTree.commands().getSubcommands().values().stream()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .map(CommandLine::getCommandName)
                 .toList());

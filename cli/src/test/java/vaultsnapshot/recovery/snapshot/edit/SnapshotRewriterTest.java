@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.snapshot.Authenticity;
-import vaultsnapshot.recovery.snapshot.ChangedSnapshotTest;
 import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -117,7 +116,7 @@ final class SnapshotRewriterTest {
     String registration = "core/plugin-catalog/secret/kv/v1.0.0";
     OpenSnapshot without = OpenableSnapshots.openBao();
     byte[] archive =
-        ChangedSnapshotTest.change(
+        OpenableSnapshots.changed(
             entries ->
                 entries.put(
                     registration, without.keyring().encrypt(registration, new byte[] {'{', '}'})),
@@ -187,7 +186,7 @@ final class SnapshotRewriterTest {
     OpenSnapshot without = OpenableSnapshots.openBao();
     byte[] value = "{\"node3\":true}".getBytes(StandardCharsets.UTF_8);
     OpenSnapshot with =
-        OpenableSnapshots.sealed(ChangedSnapshotTest.change(all -> all.put(key, value), true))
+        OpenableSnapshots.sealed(OpenableSnapshots.changed(all -> all.put(key, value), true))
             .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
 
     assertThat(rewrite(without, with).entries()).containsEntry(key, value);
