@@ -10,6 +10,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.support.fuzz.FuzzTarget;
 
 /** Runs all targets with the inputs that {@code tools/fuzz --keep} stored. */
 final class FuzzCorpusTest {

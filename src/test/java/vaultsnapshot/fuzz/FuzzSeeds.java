@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.support.fuzz.FuzzTarget;
 
 /** Writes the seeds of each target to files for {@code tools/fuzz}, and lists the targets. */
 public final class FuzzSeeds {

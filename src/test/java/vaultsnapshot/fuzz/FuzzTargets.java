@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import vaultsnapshot.core.archive.ArchiveFuzz;
 import vaultsnapshot.core.catalog.ReceiptFuzz;
 import vaultsnapshot.core.secret.SecretFuzz;
+import vaultsnapshot.support.fuzz.FuzzTarget;
 
 /** Lists all targets by name. {@code src/test/resources/fuzz} has a file for each. */
 public final class FuzzTargets {

@@ -1,5 +1,7 @@
 package vaultsnapshot.fuzz;
 
+import vaultsnapshot.support.fuzz.FuzzTarget;
+
 /** The class that Jazzer calls. */
 public final class JazzerEntry {
   private static FuzzTarget target = FuzzTargets.all().values().iterator().next();

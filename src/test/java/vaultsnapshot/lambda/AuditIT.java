@@ -23,11 +23,15 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Tag;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
+import vaultsnapshot.support.template.ExampleStack;
 
 /** The packaged audit function checks snapshots that real runs stored. */
 final class AuditIT {

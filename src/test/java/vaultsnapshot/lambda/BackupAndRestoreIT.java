@@ -13,8 +13,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.KvStore;
 
 /** The product in one test: back up a cluster, lose a secret, restore the snapshot. */
 @Tag("both-products")

@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda;
 
+import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -24,13 +25,17 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.function.OutputLine;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.snapshots.Verification;
 
 /** Backups by the packaged function in AWS's runtime client, of a real OpenBao into a real S3. */
 final class BackupIT {

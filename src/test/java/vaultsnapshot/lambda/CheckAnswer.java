@@ -7,6 +7,8 @@ import com.google.gson.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.RunningFunction;
 
 /** The answer of the check. */
 record CheckAnswer(boolean passed, Map<String, JsonObject> byName) {

@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda;
 
+import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -11,10 +12,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.InstallGuide;
-import vaultsnapshot.support.servers.VaultPolicy;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
+import vaultsnapshot.support.manual.InstallGuide;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.VaultPolicy;
 
 /**
  * The check finds what would stop a backup, and docs/setup/manual-setup.md has the least possible

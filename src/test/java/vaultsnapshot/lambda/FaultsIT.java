@@ -30,15 +30,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.archive.Verification;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
-import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
 import vaultsnapshot.support.servers.function.InvocationResult;
+import vaultsnapshot.support.snapshots.Verification;
 
 /**
  * One fault of each kind between the packaged function and its servers. Whatever happens, the

@@ -12,12 +12,13 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.RevocationResult;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.clients.TestVaultClient;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 @Tag("both-products")
 final class LockoutIT {

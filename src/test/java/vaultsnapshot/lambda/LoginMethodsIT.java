@@ -15,15 +15,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.fakes.AwsLoginBody;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LdapServer;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalIssuer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.backends.LdapServer;
+import vaultsnapshot.support.servers.backends.LocalIssuer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /**
  * Each login method works, also at another mount, and its token is revoked. OpenBao has no {@code

@@ -3,6 +3,9 @@ package vaultsnapshot.lambda;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.servers.function.RuntimeClient;
 
 /** Runs the function as the demo and the tests do on macOS. */

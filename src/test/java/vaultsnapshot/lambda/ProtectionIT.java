@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda;
 
+import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -17,12 +18,16 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
-import vaultsnapshot.template.ExampleStack;
-import vaultsnapshot.template.Stack;
+import vaultsnapshot.support.template.ExampleStack;
+import vaultsnapshot.support.template.Stack;
 
 /** The packaged functions report losses and risks, with only the template's permissions. */
 @Tag("vault")

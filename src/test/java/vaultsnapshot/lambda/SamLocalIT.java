@@ -11,14 +11,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.SampleSamConfig;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
+import vaultsnapshot.support.snapshots.Verification;
 
 /** Runs the README's commands with SAM CLI and the unchanged template. */
 @Tag("docker")

@@ -17,18 +17,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.event.AuditAction;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.telemetry.Metrics;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.Audit;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.template.ExampleStack;
 
 /**
  * Runs both handlers at times that the test chooses, and collects their log. The servers are fakes,

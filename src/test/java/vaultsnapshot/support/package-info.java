@@ -1,5 +1,5 @@
 /**
- * What tests share: real servers, fakes for faults, IAM policies, and a cluster with one of
- * everything.
+ * The fixtures that several test packages share. Each module has its own, and can use those of the
+ * modules that it depends on.
  */
 package vaultsnapshot.support;

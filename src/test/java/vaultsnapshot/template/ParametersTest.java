@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.template.Template;
 
 /** A new parameter must appear wherever users look for it. */
 final class ParametersTest {

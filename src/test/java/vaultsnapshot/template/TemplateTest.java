@@ -33,6 +33,10 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.telemetry.Metrics;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.template.ExampleStack;
+import vaultsnapshot.support.template.Place;
+import vaultsnapshot.support.template.Stack;
+import vaultsnapshot.support.template.Template;
 
 /** Compares the template with the code. */
 final class TemplateTest {

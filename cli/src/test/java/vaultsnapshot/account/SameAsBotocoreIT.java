@@ -18,13 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.fakes.FakeAws;
+import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /**
  * Gives the same files and variables to the CLI and to botocore, on which SAM and the AWS CLI run.

@@ -24,6 +24,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.NoAws;
 

@@ -1,13 +1,8 @@
 package vaultsnapshot.cli;
 
-import static vaultsnapshot.cli.CommandTree.commands;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.CommandTree.commands;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.support.commands.TestCommandLine;
 
 final class HelpTest {
   private static final int SCREEN_COLUMNS = 80;

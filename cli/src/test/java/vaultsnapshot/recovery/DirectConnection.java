@@ -18,11 +18,11 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Reaches a test cluster with its root token and unseal keys, without any prompt. */
 record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryFolder)

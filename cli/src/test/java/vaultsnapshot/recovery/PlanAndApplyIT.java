@@ -35,8 +35,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.UndoRun;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Plans and applies both commands without {@code cli}. Each needs a pause and an API write. */
 @Tag("both-products")

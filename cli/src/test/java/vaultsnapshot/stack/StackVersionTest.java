@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Version;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.fakes.NoAws;
+import vaultsnapshot.support.manual.Page;
 
 final class StackVersionTest {
   @ParameterizedTest

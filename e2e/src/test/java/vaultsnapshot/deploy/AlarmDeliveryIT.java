@@ -13,12 +13,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.sns.SnsClient;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.support.fakes.CloudWatchAnswer;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** What status and check say if a healthy cluster's alarms wouldn't reach anybody. */
 final class AlarmDeliveryIT {

@@ -25,17 +25,17 @@ import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.Metric;
 import software.amazon.awssdk.services.cloudwatch.model.Statistic;
 import vaultsnapshot.core.event.AuditAction;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.deploy.StackTimeline.Recorded;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.alarms.AlarmEvaluator;
 import vaultsnapshot.support.alarms.AlarmEvaluator.Change;
 import vaultsnapshot.support.alarms.AlarmEvaluator.State;
 import vaultsnapshot.support.alarms.MetricStore;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * Evaluates the template's alarms with the metrics that the handlers and {@code open --record}

@@ -29,15 +29,15 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Version;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Shell;
 
 /** The deployed stack backs up on schedule, needs all of its permissions, and alerts. */
 final class DeployIT {

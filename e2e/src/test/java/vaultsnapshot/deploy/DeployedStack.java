@@ -16,21 +16,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.StateHome;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.StateHome;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.LambdaHost;
-import vaultsnapshot.template.Place;
-import vaultsnapshot.template.Stack;
-import vaultsnapshot.template.Template;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Terminal;
+import vaultsnapshot.support.template.Place;
+import vaultsnapshot.support.template.Stack;
+import vaultsnapshot.support.template.Template;
 
 /** The stacks that the README's commands create in LocalStack for two clusters. */
 final class DeployedStack implements AutoCloseable {

@@ -18,9 +18,9 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** The ways to make a replica's copies expire that leave more than a delete marker. */
 final class EarlyDeletionsIT {

@@ -21,20 +21,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.SampleSamConfig;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.SampleData;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.SampleData;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Commands find their bucket by the stack, but write into it only with {@code --cluster}. */
 final class FindBucketIT {

@@ -14,18 +14,17 @@ import java.util.function.UnaryOperator;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import okio.Buffer;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.terminal.ClusterChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.support.fakes.CloudWatchAnswer;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Runs commands in the test's JVM. All their requests to AWS go through the IAM proxy. */
 final class GuardedCommands implements AutoCloseable {

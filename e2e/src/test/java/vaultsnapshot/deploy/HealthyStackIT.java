@@ -12,8 +12,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
 

@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.stack.samconfig.SamConfig;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Follows "Region lost" in a copy of a deployed project, whose stack stays usable for other tests.

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** The job of docs/operate/restore-test.md, with exactly the page's policy. */
 final class RestoreTestIT {

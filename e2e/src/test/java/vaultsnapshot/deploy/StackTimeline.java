@@ -18,9 +18,9 @@ import vaultsnapshot.lambda.SimulatedFunctions;
 import vaultsnapshot.support.alarms.MetricStore;
 import vaultsnapshot.support.alarms.MetricStore.Metric;
 import vaultsnapshot.support.alarms.MetricStore.Sample;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.template.ExampleStack;
-import vaultsnapshot.template.Stack;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
+import vaultsnapshot.support.template.ExampleStack;
+import vaultsnapshot.support.template.Stack;
 
 /**
  * Plays a stack's schedules hour by hour, and collects the metrics. Those of SQS and Lambda are

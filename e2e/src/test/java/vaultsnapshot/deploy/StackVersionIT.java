@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** What status and check say about a stack's version. {@link DeployIT} has real functions. */
 final class StackVersionIT {

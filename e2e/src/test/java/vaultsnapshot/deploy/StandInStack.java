@@ -20,9 +20,9 @@ import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /**
  * A stack in the shared LocalStack that has no functions, and so needs no build. Its names are

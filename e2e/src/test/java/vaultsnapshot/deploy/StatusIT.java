@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Environment;
@@ -31,17 +30,18 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.lambda.audit.Audit;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
-import vaultsnapshot.support.servers.AwsCli;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
 import vaultsnapshot.support.servers.function.InvocationResult;
 import vaultsnapshot.support.servers.function.OutputLine;
+import vaultsnapshot.support.shell.AwsCli;
 
 /** What status and check say about stacks whose age, metrics and permissions the tests choose. */
 final class StatusIT {

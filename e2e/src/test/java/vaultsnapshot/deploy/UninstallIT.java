@@ -17,14 +17,14 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.model.KeyState;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.template.Template;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.template.Template;
 
 /**
  * The commands of docs/operate/uninstall.md remove all that a second cluster's stack leaves behind.

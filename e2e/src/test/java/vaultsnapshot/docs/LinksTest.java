@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.manual.Page;
 
 /** References to the project's own pages resolve. External URLs aren't checked. */
 final class LinksTest {

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.shell.Shell;
 
 /**
  * All commands of the user documents mean the same in bash and zsh, and each page sets the

@@ -1,7 +1,7 @@
 package vaultsnapshot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,10 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Runs the scripts of docs/recover/prepare-backups.md with the real programs. */
 final class PrepareBackupsIT {

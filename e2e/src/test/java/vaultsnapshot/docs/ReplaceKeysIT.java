@@ -12,13 +12,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.backup.BackupFunction;
 import vaultsnapshot.support.keys.Aftermath;
 import vaultsnapshot.support.keys.KeyHunter;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Runs the commands of replace-keys.md. Someone has decrypted an old snapshot, and gets a new one.

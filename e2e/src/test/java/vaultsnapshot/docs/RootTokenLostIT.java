@@ -14,12 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.backup.BackupFunction;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Follows root-token-lost.md on a rekeyed cluster. The shell still has the revoked root token. */
 @Tag("both-products")

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.manual.Page;
 
 /** Rules for the text around the runbooks' commands, which the drills don't read. */
 final class RunbooksTest {

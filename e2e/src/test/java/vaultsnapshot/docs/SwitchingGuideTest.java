@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.template.ExampleStack;
 
 /** A team's old backup job must keep working while they switch to the function. */
 final class SwitchingGuideTest {

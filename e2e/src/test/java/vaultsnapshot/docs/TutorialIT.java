@@ -31,9 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.shell.Terminal;
 
 /** Types the tutorial into the playground, as a user whose own settings all lead to a decoy. */
 @Tag("both-products")

@@ -12,13 +12,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.InstallGuide;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.manual.InstallGuide;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.shell.Shell;
 
 /** Rotates the secret ID as login.md describes, on a rekeyed cluster with auto-unseal. */
 @Tag("both-products")

@@ -25,16 +25,18 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.WrongPlaces;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.RunningFunction;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.function.InvocationResult;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /**
  * Puts a recognisable value into each kind of secret, and searches for it in everything that runs

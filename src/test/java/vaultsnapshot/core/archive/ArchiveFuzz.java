@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32;
 import okio.Buffer;
-import vaultsnapshot.core.archive.ArchiveBuilder.Member;
-import vaultsnapshot.core.config.JacksonJson;
-import vaultsnapshot.fuzz.FuzzTarget;
-import vaultsnapshot.fuzz.Property;
+import vaultsnapshot.support.fuzz.FuzzTarget;
+import vaultsnapshot.support.fuzz.Property;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.ArchiveBuilder.Member;
 
 /**
  * Verifies archives in which one part has arbitrary bytes. Sizes and checksums fit, so that the

@@ -3,10 +3,10 @@ package vaultsnapshot.core.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
-import static vaultsnapshot.core.archive.ArchiveBuilder.META;
-import static vaultsnapshot.core.archive.ArchiveBuilder.SEALED;
-import static vaultsnapshot.core.archive.ArchiveBuilder.STATE;
-import static vaultsnapshot.core.archive.ArchiveBuilder.SUMS;
+import static vaultsnapshot.support.snapshots.ArchiveBuilder.META;
+import static vaultsnapshot.support.snapshots.ArchiveBuilder.SEALED;
+import static vaultsnapshot.support.snapshots.ArchiveBuilder.STATE;
+import static vaultsnapshot.support.snapshots.ArchiveBuilder.SUMS;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.core.archive.ArchiveBuilder.Member;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.ArchiveBuilder.Member;
+import vaultsnapshot.support.snapshots.Verification;
 
 final class BadArchivesTest {
   private static final byte[] SNAPSHOT = RealSnapshots.vault();

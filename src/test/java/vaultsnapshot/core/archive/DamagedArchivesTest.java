@@ -8,6 +8,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.Verification;
 
 /** Damages real snapshots at random places. {@code -Dsamples=N} sets the number of copies. */
 final class DamagedArchivesTest {

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.ArchiveBuilder.Member;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.ArchiveBuilder.Member;
+import vaultsnapshot.support.snapshots.Verification;
 
 final class GoodArchivesTest {
   private static final Member EXTRA = Member.file("extra.bin", "new in this Vault".getBytes(UTF_8));

@@ -10,8 +10,9 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.Deflater;
-import vaultsnapshot.core.archive.ArchiveBuilder.Member;
-import vaultsnapshot.fuzz.FuzzTarget;
+import vaultsnapshot.support.fuzz.FuzzTarget;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.ArchiveBuilder.Member;
 
 /**
  * Verifies archives with any tar members in any order. The checksums are correct, so that the

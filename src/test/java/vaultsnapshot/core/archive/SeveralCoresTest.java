@@ -11,7 +11,9 @@ import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.Verification;
 
 /** The archives are large enough for the threads to start. */
 final class SeveralCoresTest {

@@ -4,7 +4,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.stream.Crc32c;
-import vaultsnapshot.fuzz.Property;
+import vaultsnapshot.support.fuzz.Property;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.Verification;
 
 /** Checks the verifier's result for any archive. */
 final class VerifierProperties {

@@ -14,7 +14,7 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
-import vaultsnapshot.support.servers.ConnectProxy;
+import vaultsnapshot.support.servers.proxies.ConnectProxy;
 
 final class AwsHttpClientsTest {
   private static final URI S3 = URI.create("https://s3.company.invalid");

@@ -29,15 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.ExtraMember;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class BackupTest {
   private static final long INDEX = 100;

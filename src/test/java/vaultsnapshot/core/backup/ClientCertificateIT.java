@@ -21,9 +21,10 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A listener that demands a client certificate, whatever the login method is. */
 final class ClientCertificateIT {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** S3 denies the tag that lets an old snapshot expire, as it does under the policy for outages. */
 final class DeniedTaggingTest {

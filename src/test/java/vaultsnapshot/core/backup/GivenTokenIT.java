@@ -17,11 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.lambda.check.SetupReport;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Tokens and other credentials that people store in the secret. */
 final class GivenTokenIT {

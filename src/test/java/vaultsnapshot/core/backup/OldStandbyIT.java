@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A standby of OpenBao 2.6.1 omits {@code is_self} from {@code sys/leader}. */
 final class OldStandbyIT {

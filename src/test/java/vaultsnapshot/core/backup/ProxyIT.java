@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.lambda.PreparedCluster;
-import vaultsnapshot.support.servers.ConnectProxy;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.backup.PreparedCluster;
+import vaultsnapshot.support.servers.proxies.ConnectProxy;
 
 /** A cluster whose name only the proxy can resolve. */
 final class ProxyIT {

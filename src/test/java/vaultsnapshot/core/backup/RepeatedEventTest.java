@@ -16,9 +16,10 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class RepeatedEventTest {
   private static final BackupRequest EVENT = BackupFixture.scheduled("2026-11-22T02:00:00Z");

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** A cluster that can't use its seal goes on working, but each of its snapshots ends early. */
 final class SealHintTest {

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.catalog.RetentionPromise.Stored;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.lambda.audit.DailyAudit;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /**
  * Plays backups with a clock that the test sets. S3 applies the template's lifecycle rules at each

@@ -60,8 +60,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.template.ExampleStack;
 
 /**
  * A versioned bucket without a server, so that a test can simulate years in a second. It has the

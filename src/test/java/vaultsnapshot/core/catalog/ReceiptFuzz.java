@@ -3,8 +3,9 @@ package vaultsnapshot.core.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.fuzz.FuzzTarget;
-import vaultsnapshot.fuzz.Property;
+import vaultsnapshot.support.backup.TestReceipts;
+import vaultsnapshot.support.fuzz.FuzzTarget;
+import vaultsnapshot.support.fuzz.Property;
 
 /** Checks that reading a receipt fails as documented, or gives one that can be written again. */
 public final class ReceiptFuzz {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.support.backup.TestReceipts;
 
 final class ReceiptTest {
   private static final String SUBJECT = "production/20261123T020000Z.json";

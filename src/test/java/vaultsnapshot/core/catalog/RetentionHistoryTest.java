@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.RetentionDays;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /**
  * A snapshot in the tables is {@code HOUR:DAYS}: when it was stored, and the daily period that it

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class RetentionTaggerTest {
   private static final String NOW = "2026-11-22T02:00:00Z";

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.RetentionDays;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /** Plays months and years of backups. {@link BackupHistory} checks each deletion. */
 @Execution(ExecutionMode.CONCURRENT)

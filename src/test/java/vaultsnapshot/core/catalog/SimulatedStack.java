@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import vaultsnapshot.core.catalog.RetentionPromise.Stored;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /**
  * Runs the real tagger, size comparison and audit of one stack on a {@link MemoryBucket}. It checks

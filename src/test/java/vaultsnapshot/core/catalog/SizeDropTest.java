@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class SizeDropTest {
   private static final long INDEX = 100;

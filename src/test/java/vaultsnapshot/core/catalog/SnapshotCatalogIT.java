@@ -2,7 +2,7 @@ package vaultsnapshot.core.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
+import static vaultsnapshot.support.Explained.TEMPORARY;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ import vaultsnapshot.core.s3.ResumingObjectReader;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.s3.SnapshotUpload;
 import vaultsnapshot.core.stream.Crc32c;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Tests the catalog against LocalStack, over TLS, with the S3 client of the function. */
 @Tag("aws")

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.s3.FakeBucket.GET;
-import static vaultsnapshot.core.s3.FakeBucket.HEAD;
-import static vaultsnapshot.core.s3.FakeBucket.LIST;
-import static vaultsnapshot.core.s3.FakeBucket.PUT_TAGS;
-import static vaultsnapshot.core.s3.FakeBucket.UPLOAD_PART;
-import static vaultsnapshot.core.s3.FakeBucket.error;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.fakes.FakeBucket.GET;
+import static vaultsnapshot.support.fakes.FakeBucket.HEAD;
+import static vaultsnapshot.support.fakes.FakeBucket.LIST;
+import static vaultsnapshot.support.fakes.FakeBucket.PUT_TAGS;
+import static vaultsnapshot.support.fakes.FakeBucket.UPLOAD_PART;
+import static vaultsnapshot.support.fakes.FakeBucket.error;
 import static vaultsnapshot.support.fakes.LoopbackServer.noAnswer;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
@@ -31,7 +31,7 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.LoopbackServer;
 
 final class SnapshotCatalogTest {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.support.RecordedSnapshots;
+import vaultsnapshot.support.snapshots.RecordedSnapshots;
 
 final class SpareKeyTest {
   private static final String RECORDED =

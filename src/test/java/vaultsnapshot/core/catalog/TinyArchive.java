@@ -8,7 +8,8 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.LastingData;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.backup.TestReceipts;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** The one archive that stands for every snapshot of a {@link SimulatedStack}. */
 final class TinyArchive {

@@ -22,7 +22,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.secret.SecretStore;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 final class AwsSettingsErrorTest {
   @AutoClose private final MockWebServer server = new MockWebServer();

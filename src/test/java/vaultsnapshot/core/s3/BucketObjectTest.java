@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.s3.BucketObject.Availability;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class BucketObjectTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class BucketSettingsTest {
   @AutoClose private final FakeBucket fake = new FakeBucket();

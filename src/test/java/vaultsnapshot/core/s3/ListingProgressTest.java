@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class ListingProgressTest {
   enum Listing {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class RequiredResultsTest {
   private static final String KEY = "prod/a.json";

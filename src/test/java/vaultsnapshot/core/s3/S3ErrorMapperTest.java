@@ -1,8 +1,8 @@
 package vaultsnapshot.core.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
 
 import java.net.UnknownHostException;
 import javax.net.ssl.SSLException;

@@ -8,6 +8,7 @@ import java.time.Instant;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class UnfinishedUploadTest {
   private static final String LIST_UPLOADS = "GET .*uploads.*";

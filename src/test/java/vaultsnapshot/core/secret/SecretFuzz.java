@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.TextDecoder;
-import vaultsnapshot.fuzz.FuzzTarget;
-import vaultsnapshot.fuzz.KnownSecret;
-import vaultsnapshot.fuzz.Property;
+import vaultsnapshot.support.fuzz.FuzzTarget;
+import vaultsnapshot.support.fuzz.KnownSecret;
+import vaultsnapshot.support.fuzz.Property;
 
 /** Checks that neither problems nor {@code toString} show any value of a secret. */
 public final class SecretFuzz {

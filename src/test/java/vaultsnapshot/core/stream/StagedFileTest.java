@@ -3,7 +3,7 @@ package vaultsnapshot.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.PERMANENT;
 
 import java.io.IOException;
 import java.io.InputStream;

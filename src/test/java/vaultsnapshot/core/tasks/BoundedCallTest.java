@@ -2,7 +2,7 @@ package vaultsnapshot.core.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.PERMANENT;
 
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;

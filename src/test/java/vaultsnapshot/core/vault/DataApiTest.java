@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class DataApiTest {

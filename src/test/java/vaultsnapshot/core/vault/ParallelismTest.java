@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 

@@ -2,7 +2,7 @@ package vaultsnapshot.core.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
+import static vaultsnapshot.support.Explained.TEMPORARY;
 import static vaultsnapshot.support.fakes.LoopbackServer.lostAnswer;
 
 import com.google.gson.JsonObject;
@@ -19,6 +19,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 

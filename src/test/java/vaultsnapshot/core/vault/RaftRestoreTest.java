@@ -2,7 +2,7 @@ package vaultsnapshot.core.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.PERMANENT;
 import static vaultsnapshot.support.fakes.LoopbackServer.lostAnswer;
 import static vaultsnapshot.support.fakes.LoopbackServer.noAnswer;
 
@@ -24,8 +24,9 @@ import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.proxies.Relay;
 
 final class RaftRestoreTest {
   private static final String RESTORE = "/v1/sys/storage/raft/snapshot";

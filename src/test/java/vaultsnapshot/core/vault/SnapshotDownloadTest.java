@@ -2,9 +2,9 @@ package vaultsnapshot.core.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.FakeVault.SNAPSHOT;
 import static vaultsnapshot.support.fakes.FakeVault.error;
 import static vaultsnapshot.support.fakes.LoopbackServer.cut;
@@ -32,6 +32,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 

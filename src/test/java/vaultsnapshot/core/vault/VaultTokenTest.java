@@ -2,8 +2,8 @@ package vaultsnapshot.core.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.FakeVault.CAPABILITIES;
 import static vaultsnapshot.support.fakes.FakeVault.REVOKE;
 import static vaultsnapshot.support.fakes.FakeVault.json;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 

@@ -30,13 +30,14 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotPageReader;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.AuditReport.Problem;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.backup.StoredSnapshots;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.template.ExampleStack;
 
 final class AuditTest {
   private static final String MONTHLY = "20261001T020000Z";

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.backup.BackupFixture;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** After a switch, the cluster's prefix also has the snapshots of the former backup job. */
 final class OtherToolsObjectsTest {

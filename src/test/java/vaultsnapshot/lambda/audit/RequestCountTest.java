@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** The requests of a run depend on what has changed, not on the number of stored snapshots. */
 final class RequestCountTest {

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.support.RecordedSnapshots;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.RecordedSnapshots;
 
 final class SpareKeyCheckTest {
   private static final String KEY = "prod/spare-keys/first.json";

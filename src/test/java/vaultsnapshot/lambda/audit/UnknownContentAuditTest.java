@@ -12,13 +12,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.support.RecordedSnapshots;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.backup.StoredSnapshots;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.ExtraMember;
+import vaultsnapshot.support.snapshots.RecordedSnapshots;
+import vaultsnapshot.support.template.ExampleStack;
 
 /** The server is upgraded to a version whose snapshots this release doesn't fully know. */
 final class UnknownContentAuditTest {

@@ -19,10 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.template.ExampleStack;
 
 final class BucketCheckTest {
   private static final String ADMIN = "arn:aws:iam::123456789012:role/admin";

@@ -21,16 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class SetupCheckTest {
   private static final BackupRequest EVENT = BackupFixture.scheduled("2026-11-22T02:00:00Z");

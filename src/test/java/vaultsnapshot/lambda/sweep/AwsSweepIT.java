@@ -52,7 +52,6 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.backup.ProgressListener;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.RetentionTagger;
@@ -68,11 +67,12 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
-import vaultsnapshot.support.RecordedSnapshots;
+import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.fakes.FaultProxy;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.RecordedSnapshots;
 
 /**
  * Records the AWS requests of a backup and an audit, spoils each one in turn, and judges by what is

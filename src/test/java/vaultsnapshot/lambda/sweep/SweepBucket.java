@@ -22,8 +22,8 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** A new bucket in LocalStack with four days of backups. The tests read it without the product. */
 final class SweepBucket implements AutoCloseable {

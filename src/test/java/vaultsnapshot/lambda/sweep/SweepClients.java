@@ -19,9 +19,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.s3.S3Clients;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Builds clients for LocalStack, or for a proxy in front of it. */
 final class SweepClients {

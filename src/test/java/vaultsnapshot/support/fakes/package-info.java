@@ -1,6 +1,6 @@
 /**
- * Servers on loopback, for tests that need special responses, logins, snapshots or faults. Vault's
- * responses are copied from Vault 1.21.4, see {@code src/test/resources/vault-1.21.4/answers.md}.
+ * Servers on loopback, for tests that need special responses, logins or faults. Vault's responses
+ * are copied from Vault 1.21.4, see {@code src/test/resources/vault-1.21.4/answers.md}.
  */
 @NullMarked
 package vaultsnapshot.support.fakes;

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.template.ExampleStack;
-import vaultsnapshot.template.Stack;
+import vaultsnapshot.support.template.ExampleStack;
+import vaultsnapshot.support.template.Stack;
 
 /** Tests what the bucket policy denies, even if the caller's own policies allow everything. */
 final class BucketPolicyTest {

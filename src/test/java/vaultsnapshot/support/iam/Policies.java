@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.template.Stack;
+import vaultsnapshot.support.template.Stack;
 
 /**
  * Evaluates the policies of a role and of the bucket as IAM does. LocalStack doesn't enforce them.

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.template.ExampleStack;
-import vaultsnapshot.template.Place;
-import vaultsnapshot.template.Stack;
-import vaultsnapshot.template.Template;
+import vaultsnapshot.support.template.ExampleStack;
+import vaultsnapshot.support.template.Place;
+import vaultsnapshot.support.template.Stack;
+import vaultsnapshot.support.template.Template;
 
 /** Tests what the source account may do with a replica in another account. */
 final class ReplicaAccountTest {

@@ -21,7 +21,7 @@ public final class InstalledTools {
   }
 
   /** Returns HashiCorp's Vault server. The variable {@code VAULT_BINARY} selects another one. */
-  static Path vault() {
+  public static Path vault() {
     return ownServer("VAULT_BINARY").orElseGet(() -> installed("vault", "bin/vault"));
   }
 
@@ -40,7 +40,7 @@ public final class InstalledTools {
   }
 
   /** Returns OpenBao 2.6.1, and skips the test without it. */
-  static Path oldOpenBao() {
+  public static Path oldOpenBao() {
     assumeTrue(
         Files.isExecutable(pathOf("old-openbao", "bao")),
         "Needs OpenBao 2.6.1. Install it with: tools/install old-openbao");
@@ -56,7 +56,7 @@ public final class InstalledTools {
   }
 
   /** Returns the folder with the programs of PostgreSQL. */
-  static Path postgresql() {
+  public static Path postgresql() {
     return installed("postgresql", "bin/postgres").getParent();
   }
 
@@ -77,7 +77,7 @@ public final class InstalledTools {
   }
 
   /** Returns the directory with the unpacked packages of slapd, and skips the test without it. */
-  static Path slapd() {
+  public static Path slapd() {
     assumeTrue(
         Files.isExecutable(pathOf("slapd", "usr/sbin/slapd")),
         "Needs slapd. Install it with: tools/install slapd");

@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import vaultsnapshot.support.Machine;
 
 /** A server process with a log file. */
-final class LocalProcess implements AutoCloseable {
+public final class LocalProcess implements AutoCloseable {
   /** Only ends a start that hangs. Beside all other tests, a start takes ten times as long. */
-  static final Duration START_LIMIT = Duration.ofMinutes(5);
+  public static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   private static final int LOG_TAIL_LINES = 25;
 
@@ -29,7 +29,7 @@ final class LocalProcess implements AutoCloseable {
   }
 
   /** Starts a process that writes its output to {@code <name>.log} in the folder. */
-  static LocalProcess start(
+  public static LocalProcess start(
       String name, WorkFolder folder, List<String> command, Map<String, String> environment) {
     Path log = folder.resolve(name + ".log");
     ProcessBuilder builder =
@@ -46,7 +46,7 @@ final class LocalProcess implements AutoCloseable {
     }
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return process.isAlive();
   }
 
@@ -55,7 +55,7 @@ final class LocalProcess implements AutoCloseable {
    *
    * @throws TestServerException with the end of the log, if the process ends or isn't ready in time
    */
-  void awaitReady(BooleanSupplier ready) {
+  public void awaitReady(BooleanSupplier ready) {
     try {
       Waiting.until(
           name + " is ready",
@@ -72,7 +72,7 @@ final class LocalProcess implements AutoCloseable {
   }
 
   /** Waits until the process has ended with exit code 0. */
-  void awaitSuccess(Duration limit) {
+  public void awaitSuccess(Duration limit) {
     Waiting.until(name + " has ended", limit, () -> !process.isAlive());
     if (process.exitValue() != 0) {
       throw new TestServerException(
@@ -81,7 +81,7 @@ final class LocalProcess implements AutoCloseable {
   }
 
   /** Returns the last lines of the log, with an introduction. */
-  String endOfLog() {
+  public String endOfLog() {
     List<String> lines = log().lines().toList();
     return "The end of its log:\n"
         + String.join(
@@ -89,12 +89,12 @@ final class LocalProcess implements AutoCloseable {
   }
 
   /** Sends a signal, such as {@code STOP}. */
-  void signal(String signal) {
+  public void signal(String signal) {
     run("kill", "-" + signal, Long.toString(process.pid()));
   }
 
   /** Makes writes fail beyond this size of a file. */
-  void limitFileSize(long bytes) {
+  public void limitFileSize(long bytes) {
     Machine.assumeLinux("the program prlimit");
     run("prlimit", "--pid=" + process.pid(), "--fsize=" + bytes);
   }
@@ -111,11 +111,11 @@ final class LocalProcess implements AutoCloseable {
     }
   }
 
-  BufferedReader openLog() throws IOException {
+  public BufferedReader openLog() throws IOException {
     return Files.newBufferedReader(log);
   }
 
-  String log() {
+  public String log() {
     try {
       return Files.readString(log);
     } catch (IOException failure) {

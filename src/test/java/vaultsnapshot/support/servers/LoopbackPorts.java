@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>Test processes that run at the same time never get the same port. Each one locks the byte at
  * the port's number in a shared file until it ends.
  */
-final class LoopbackPorts {
+public final class LoopbackPorts {
   private static final int FIRST = 20_000;
 
   /** Linux and macOS use higher ports for outgoing connections. */
@@ -29,7 +29,7 @@ final class LoopbackPorts {
   private LoopbackPorts() {}
 
   /** Returns different free ports. */
-  static synchronized List<Integer> free(int count) {
+  public static synchronized List<Integer> free(int count) {
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
       next = next < LAST ? next + 1 : FIRST;

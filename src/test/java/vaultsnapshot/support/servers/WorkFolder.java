@@ -44,7 +44,7 @@ public final class WorkFolder implements AutoCloseable {
    * Creates a folder for a cluster. Raft waits for the disk at each write, so the folder is in
    * memory if the system property {@code clustersInMemory} allows that, and there is enough space.
    */
-  static WorkFolder forCluster() {
+  public static WorkFolder forCluster() {
     if (!Boolean.getBoolean("clustersInMemory")
         || MEMORY.toFile().getUsableSpace() < MIN_MEMORY_BYTES) {
       return temporary("cluster");
@@ -75,7 +75,7 @@ public final class WorkFolder implements AutoCloseable {
   }
 
   /** Writes a text file. */
-  Path write(String name, String text) {
+  public Path write(String name, String text) {
     try {
       return Files.writeString(path.resolve(name), text);
     } catch (IOException failure) {
@@ -99,7 +99,7 @@ public final class WorkFolder implements AutoCloseable {
   }
 
   /** Returns whether this folder's processes were killed on purpose. */
-  boolean isClosed() {
+  public boolean isClosed() {
     lock.lock();
     try {
       return closed;

@@ -1,5 +1,6 @@
 /**
- * Starts real servers for tests and the demo: OpenBao, HashiCorp Vault and LocalStack.
+ * Starts real servers for tests and the demo. This package has the processes, ports, certificates
+ * and directories that its subpackages share.
  *
  * <p>The servers listen on loopback. When the JVM ends, they are killed and their files deleted.
  */

@@ -15,13 +15,13 @@ import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ScriptInput;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.Use;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 

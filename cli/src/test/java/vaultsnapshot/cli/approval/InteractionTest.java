@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.approval.Interaction.Question;
+import vaultsnapshot.support.plans.Modes;
 
 final class InteractionTest {
   @ParameterizedTest

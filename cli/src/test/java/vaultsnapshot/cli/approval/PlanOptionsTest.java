@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.support.commands.TestCommandLine;
 
 final class PlanOptionsTest {
   @Test

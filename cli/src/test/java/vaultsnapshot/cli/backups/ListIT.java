@@ -12,10 +12,10 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.catalog.ObjectMetadata;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Terminal;
 
 final class ListIT {
   @Test

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class DiffCommandTest {
   private static final List<String> KEYS = OpenableSnapshots.shares().subList(0, 3);

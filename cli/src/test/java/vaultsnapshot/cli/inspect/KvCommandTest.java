@@ -26,11 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.Commands;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class KvCommandTest {
   private static final String FILE = OpenableSnapshots.file("snapshot.snap").toString();

@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandLineProcess.Running;
+import vaultsnapshot.support.fakes.FakeKms;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.SampleData;
-import vaultsnapshot.support.servers.TcpListener;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.proxies.TcpListener;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.servers.vault.SampleData;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Opens a snapshot in a temporary server while its cluster runs. */
 final class OpenIT {

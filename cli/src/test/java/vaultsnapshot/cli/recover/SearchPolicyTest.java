@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.approval.Modes;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
 import vaultsnapshot.cli.recover.SearchPolicy.Declined;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
@@ -22,6 +21,7 @@ import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.support.plans.Modes;
 
 /**
  * Each row has a mode, events, and the steps and hints that follow. Every snapshot has five older

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Shell;
-import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.backup.BackupFunction;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.keys.Aftermath;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Shell;
 
 /**
  * Restores after a rekey and a rotation. {@link OwnKeysIT} does the same for copies. With {@code

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
@@ -25,12 +24,13 @@ import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.SlowLink;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.HaProxy;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Vault behind an HTTP round-robin balancer, where two of three uploads reach a standby. */
 @Tag("vault")

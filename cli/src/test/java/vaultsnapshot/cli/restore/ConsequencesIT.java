@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Restores a cluster whose database, ciphertexts and clients have moved on. */
 @Tag("both-products")

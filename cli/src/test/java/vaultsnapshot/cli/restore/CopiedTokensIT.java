@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** A cluster that got the source's root tokens in an earlier restore becomes a copy. */
 @Tag("both-products")

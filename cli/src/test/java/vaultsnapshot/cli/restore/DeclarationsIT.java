@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.everything.IdlePlugin;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.ExtraMember;
 
 /** OpenBao's configuration file has changed since the snapshot. */
 final class DeclarationsIT {

@@ -1,8 +1,8 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.servers.Product.OPENBAO;
-import static vaultsnapshot.support.servers.Product.VAULT;
+import static vaultsnapshot.support.servers.vault.Product.OPENBAO;
+import static vaultsnapshot.support.servers.vault.Product.VAULT;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -28,26 +28,26 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandLineProcess.Running;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.everything.IdlePlugin;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Brings a cluster with one of everything into each product. The command must name all that differs

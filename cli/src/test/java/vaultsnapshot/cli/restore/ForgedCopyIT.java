@@ -35,18 +35,18 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.keys.CopySeal;
 import vaultsnapshot.support.keys.Forger;
 import vaultsnapshot.support.keys.Forger.Edit;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * The owner of a test copy forges snapshots, and an operator who can use both clusters' keys feeds

@@ -15,7 +15,7 @@ import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class LastSnapshotTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.edit.ChangedMounts;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.everything.IdlePlugin;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** The data needs a plugin that isn't registered, or that doesn't start. */
 @Tag("both-products")

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.Folding;
-import vaultsnapshot.recovery.restore.Comparisons;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.support.plans.Comparisons;
 
 final class NextStepsTest {
   @Test

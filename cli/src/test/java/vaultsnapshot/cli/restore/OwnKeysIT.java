@@ -16,17 +16,17 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.backup.BackupFunction;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.keys.Aftermath;
 import vaultsnapshot.support.keys.KeyHunter;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Staging is a copy of production. Both have been rekeyed, and both keep running. */
 @Tag("both-products")

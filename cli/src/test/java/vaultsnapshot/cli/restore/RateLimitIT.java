@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
@@ -29,10 +28,11 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.MountCheck;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** The cluster's rate limit quotas apply to the command's own requests too. */
 final class RateLimitIT {

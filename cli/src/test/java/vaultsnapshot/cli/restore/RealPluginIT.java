@@ -15,12 +15,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Both products run the same external plugin, and Vault has an engine with it. */
 @Tag("vault")

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.GoldenFile;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * Records what {@code restore} asks and reads in each mode, and its exit code. Scripts pipe their

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.ReverseProxy;
-import vaultsnapshot.support.servers.TlsBreaker;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.proxies.ReverseProxy;
+import vaultsnapshot.support.servers.proxies.TlsBreaker;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Compares what the CLI says after a failed upload through a proxy with the cluster's data. */
 final class RestoreOutcomeIT {

@@ -7,13 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * The backup and the cluster have different encryption keys with the same term, so OpenBao with

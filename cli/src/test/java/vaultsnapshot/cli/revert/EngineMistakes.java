@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.backends.PostgresServer;
 
 /** Mistakes with the keys and passwords of a secrets engine with this name. */
 record EngineMistakes(OperatedCluster vault, String name) {

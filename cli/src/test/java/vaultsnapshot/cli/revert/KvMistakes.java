@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
 
 /**
  * Mistakes in a KV mount with this name. The snapshot has "old", the intended change "new", and

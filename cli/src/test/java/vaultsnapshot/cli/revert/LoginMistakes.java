@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.Authenticator;
+import vaultsnapshot.support.clients.Authenticator;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.TestServerException;
 
 /** Mistakes with the users, roles and identities of an auth method with this name. */

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.support.plans.SamplePlans;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
 
 /** What {@code revert.txt} says about the access that a run has created. */
 final class ManualRevertTest {

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.revert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -38,25 +38,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.PastedVaultCommands;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.TcpListener;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PastedVaultCommands;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.proxies.TcpListener;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /**
  * Confirms a wrong plan, and reverts it. The snapshot has the value "old", and the cluster has

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.backends.PostgresServer;
 
 /**
  * Makes all mistakes in one {@code recover}, and again in one {@code undo}, and pastes each run's

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.cli.revert.RunBackup.Writes;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.plans.SamplePlans;
 
 /** Which files a run has in each phase. */
 final class RunBackupTest {

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.lambda.audit.StoredSnapshots;
+import vaultsnapshot.support.backup.StoredSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.LoopbackServer;
 
 /** A stack's bucket with old objects, whose times and errors no real S3 here produces. */

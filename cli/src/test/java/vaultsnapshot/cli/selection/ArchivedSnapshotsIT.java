@@ -17,15 +17,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
-import vaultsnapshot.support.servers.AwsCli;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.AwsCli;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Snapshots in Glacier. The engine {@code gone/} was disabled before the newest snapshot. */
 final class ArchivedSnapshotsIT {

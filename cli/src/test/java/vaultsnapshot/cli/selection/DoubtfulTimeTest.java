@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.trust.SnapshotChecks;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.Use;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /** A real S3 can't be told when it stored an object. */
 final class DoubtfulTimeTest {

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.LoopbackServer;
 
 /** What {@code verify} and {@code list} say about objects that S3 or another tool has handled. */

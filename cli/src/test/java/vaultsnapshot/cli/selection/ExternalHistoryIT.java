@@ -3,8 +3,8 @@ package vaultsnapshot.cli.selection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,15 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.fakes.FakeKms;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** The rules of {@code --history}. */
 final class ExternalHistoryIT extends HistoryFixture {

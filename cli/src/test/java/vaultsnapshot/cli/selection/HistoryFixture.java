@@ -2,7 +2,7 @@ package vaultsnapshot.cli.selection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** A history in a directory or a fake bucket. A real S3 can't be told when it stored an object. */
 abstract class HistoryFixture {

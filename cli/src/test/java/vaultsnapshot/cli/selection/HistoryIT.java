@@ -2,8 +2,8 @@ package vaultsnapshot.cli.selection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -30,27 +30,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.core.sync.RequestBody;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Each command on the snapshots that another tool took of a real cluster. */
 @Tag("both-products")

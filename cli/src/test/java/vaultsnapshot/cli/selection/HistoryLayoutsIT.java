@@ -2,8 +2,8 @@ package vaultsnapshot.cli.selection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,12 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.trust.Neighbors;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.fakes.FakeKms;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** The subfolders and other files that {@code --history} finds beside snapshots. */
 final class HistoryLayoutsIT extends HistoryFixture {

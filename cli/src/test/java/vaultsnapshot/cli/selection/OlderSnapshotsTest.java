@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 final class OlderSnapshotsTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();

@@ -25,15 +25,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
-import vaultsnapshot.lambda.audit.StoredSnapshots;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.backup.StoredSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A problem with one object is reported for that object, and the work on the others goes on. */
 final class OneBadObjectIT extends AgedBucketFixture {

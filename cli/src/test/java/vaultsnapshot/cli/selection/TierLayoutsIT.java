@@ -2,8 +2,8 @@ package vaultsnapshot.cli.selection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Tiers hide no failed or newer backup, and their other files stop no command. */
 final class TierLayoutsIT extends HistoryFixture {

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.support.commands.TestCommandLine;
 
 final class TimeOfDayTest {
   private final RelativeTime times =

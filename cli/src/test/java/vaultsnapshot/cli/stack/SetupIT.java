@@ -27,24 +27,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.SampleSamConfig;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.InstallGuide;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.manual.InstallGuide;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.shell.Terminal;
 
 @Tag("both-products")
 final class SetupIT {

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import mockwebserver3.MockWebServer;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.support.servers.DynamicUsers;
-import vaultsnapshot.support.servers.LdapServer;
-import vaultsnapshot.support.servers.LocalIssuer;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.LdapServer;
+import vaultsnapshot.support.servers.backends.LocalIssuer;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.DynamicUsers;
 
 /**
  * What happens in a cluster without an administrator. Each private method configures an engine or

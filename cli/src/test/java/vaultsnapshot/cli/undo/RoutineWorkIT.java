@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.time.Duration;
@@ -17,17 +17,17 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.Stage;
-import vaultsnapshot.support.servers.LdapServer;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.operator.OperatorSteps;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.LdapServer;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** {@code undo} leaves {@link RoutineWork} alone. */
 @Tag("both-products")

@@ -9,12 +9,12 @@ import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.List;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.Authenticator;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.IdToken;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.clients.Authenticator;
+import vaultsnapshot.support.clients.IdToken;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** The application and the developer of a team, with what they got before an incident. */
 final class Team {

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,15 +9,15 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.restore.send.Stage;
-import vaultsnapshot.support.servers.DynamicUsers;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.DynamicUsers;
 
 /** What an incident has done beyond the records that it has written. */
 @Tag("both-products")

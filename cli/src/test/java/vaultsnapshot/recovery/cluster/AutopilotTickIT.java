@@ -20,9 +20,9 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.login.VaultToken;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Doesn't restore: on an overloaded machine, that could deadlock Vault despite the guard. */
 @Tag("vault")

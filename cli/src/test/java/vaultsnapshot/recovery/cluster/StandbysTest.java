@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class StandbysTest {
   private static final String ENGINE = "sys/internal/ui/mounts/gone/";

@@ -18,8 +18,8 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class TargetClusterTest {
   /** A cluster whose seal is down ends its snapshot early. A small one ends within core/. */

@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.gzip;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,10 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.recovery.foreign.FileStart;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.fakes.FakeBucket;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class TimelineTest {
   private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");

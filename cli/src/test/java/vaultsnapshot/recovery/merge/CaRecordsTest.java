@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleMerge.states;
+import static vaultsnapshot.support.plans.SampleMerge.states;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.plans.SampleState;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class CaRecordsTest {

@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleMerge.revert;
-import static vaultsnapshot.recovery.merge.SampleMerge.states;
-import static vaultsnapshot.recovery.merge.SampleMerge.undo;
+import static vaultsnapshot.support.plans.SampleMerge.revert;
+import static vaultsnapshot.support.plans.SampleMerge.states;
+import static vaultsnapshot.support.plans.SampleMerge.undo;
 
 import java.io.IOException;
 import java.util.List;
@@ -12,10 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.plans.SampleState;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class CredentialRulesTest {

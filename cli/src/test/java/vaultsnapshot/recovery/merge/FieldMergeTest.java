@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleState.fields;
+import static vaultsnapshot.support.plans.SampleState.fields;
 
 import com.google.gson.JsonObject;
 import java.util.ArrayList;

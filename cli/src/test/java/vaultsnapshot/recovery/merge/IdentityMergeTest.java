@@ -1,14 +1,16 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleMerge.describe;
-import static vaultsnapshot.recovery.merge.SampleMerge.recover;
-import static vaultsnapshot.recovery.merge.SampleMerge.states;
-import static vaultsnapshot.recovery.merge.SampleMerge.undo;
+import static vaultsnapshot.support.plans.SampleMerge.describe;
+import static vaultsnapshot.support.plans.SampleMerge.recover;
+import static vaultsnapshot.support.plans.SampleMerge.states;
+import static vaultsnapshot.support.plans.SampleMerge.undo;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.plans.SampleState;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class IdentityMergeTest {

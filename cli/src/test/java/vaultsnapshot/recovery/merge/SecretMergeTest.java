@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleMerge.states;
-import static vaultsnapshot.recovery.merge.SampleMerge.undo;
+import static vaultsnapshot.support.plans.SampleMerge.states;
+import static vaultsnapshot.support.plans.SampleMerge.undo;
 
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.plans.SampleState;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class SecretMergeTest {

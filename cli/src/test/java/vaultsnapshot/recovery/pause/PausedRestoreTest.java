@@ -36,10 +36,10 @@ import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Each way in which a pause can end. The recorded snapshots differ by the engine {@code gone/}. */
 final class PausedRestoreTest {

@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** The way that each kind of path takes. The cluster has lost {@code auth/approle/}. */
 final class RouterTest {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.support.plans.Comparisons;
 
 final class BackupPlaceTest {
   @ParameterizedTest

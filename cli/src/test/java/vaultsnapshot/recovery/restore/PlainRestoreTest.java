@@ -11,9 +11,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.support.plans.Comparisons;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class PlainRestoreTest {
   @Test

@@ -6,6 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.support.plans.Comparisons;
 
 final class RestoreMethodTest {
   @ParameterizedTest

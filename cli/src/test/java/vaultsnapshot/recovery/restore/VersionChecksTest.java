@@ -14,12 +14,12 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** The checks of a target whose version no real server of the tests has. */
 final class VersionChecksTest {

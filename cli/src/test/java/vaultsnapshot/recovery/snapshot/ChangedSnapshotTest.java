@@ -1,29 +1,17 @@
 package vaultsnapshot.recovery.snapshot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shamirKey;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.shamirKey;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Changes snapshots as an attacker would, with correct checksums. */
 final class ChangedSnapshotTest {
@@ -31,7 +19,8 @@ final class ChangedSnapshotTest {
 
   @Test
   void recomputedChecksumsAreRefused() throws Exception {
-    SealedSnapshot changed = sealed(OpenableSnapshots.changed(entries -> entries.remove(V1 + "x"), false));
+    SealedSnapshot changed =
+        sealed(OpenableSnapshots.changed(entries -> entries.remove(V1 + "x"), false));
     assertThatThrownBy(() -> changed.unseal(SealKeyUnwrapper.of(shamirKey())))
         .isInstanceOf(DamagedArchiveException.class)
         .hasMessageContaining("changed after the cluster wrote it");
@@ -51,7 +40,8 @@ final class ChangedSnapshotTest {
   private static void assertThatValueIsRefused(Consumer<SortedMap<String, byte[]>> change)
       throws Exception {
     try (OpenSnapshot intact =
-        sealed(OpenableSnapshots.changed(entries -> {}, true)).unseal(SealKeyUnwrapper.of(shamirKey()))) {
+        sealed(OpenableSnapshots.changed(entries -> {}, true))
+            .unseal(SealKeyUnwrapper.of(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(intact, "old/x").data().isEmpty()).isFalse();
     }
     try (OpenSnapshot changed =

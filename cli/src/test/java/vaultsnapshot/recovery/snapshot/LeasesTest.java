@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class LeasesTest {
   private static final String SECRET = "hvs.CANARY";

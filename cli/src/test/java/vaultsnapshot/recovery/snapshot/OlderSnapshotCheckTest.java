@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
@@ -32,7 +31,10 @@ import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Opens snapshots with the keys that their cluster has later. */
 final class OlderSnapshotCheckTest {

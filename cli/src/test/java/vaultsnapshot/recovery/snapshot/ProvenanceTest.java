@@ -12,6 +12,8 @@ import vaultsnapshot.recovery.snapshot.Provenance.Verdict;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class ProvenanceTest {
   private final OpenSnapshot production = OpenableSnapshots.openBao();

@@ -17,12 +17,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** The CLI reads only sorted records, and backups accept any order. */
 final class RecordOrderTest {

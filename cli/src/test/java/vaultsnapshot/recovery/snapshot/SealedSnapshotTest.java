@@ -3,9 +3,9 @@ package vaultsnapshot.recovery.snapshot;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shamirKey;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.shamirKey;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +17,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Reads snapshots of old clusters, and refuses those of Vault Enterprise. */
 final class SealedSnapshotTest {
@@ -52,8 +54,7 @@ final class SealedSnapshotTest {
     byte[] disguised = "{\"type\":[\"awskms\"]}".getBytes(US_ASCII);
     SealedSnapshot forged =
         sealed(
-            OpenableSnapshots.changed(
-                entries -> entries.put("core/seal-config", disguised), true));
+            OpenableSnapshots.changed(entries -> entries.put("core/seal-config", disguised), true));
     assertThatThrownBy(forged::seal)
         .hasMessageContaining("core/seal-config' is stored in a format");
     assertThatThrownBy(forged::sealType).isInstanceOf(ExplainedException.class);

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class SnapshotOriginTest {
   @ParameterizedTest

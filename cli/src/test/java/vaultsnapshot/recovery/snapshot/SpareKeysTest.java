@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class SpareKeysTest {
   /** Users have such files. Never record this one again: add another for a new format. */

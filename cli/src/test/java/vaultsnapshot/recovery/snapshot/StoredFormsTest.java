@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** An entry in an unknown form gets an error that names it, and has nothing of its content. */
 final class StoredFormsTest {

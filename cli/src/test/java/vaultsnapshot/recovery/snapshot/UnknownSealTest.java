@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Seals whose records aren't where this program knows them. */
 final class UnknownSealTest {

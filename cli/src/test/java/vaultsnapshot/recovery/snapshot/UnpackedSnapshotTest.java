@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.EntryLimit;
@@ -35,8 +34,10 @@ import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
-import vaultsnapshot.support.fakes.KvSnapshot;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.KvSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Reads snapshots as the commands do: unpacked once, and then with jumps. */
 final class UnpackedSnapshotTest {

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.NoAws;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class BucketNeighborsTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();

@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
-import static vaultsnapshot.support.fakes.OtherToolsFiles.dated;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
+import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,24 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.keys.CopySeal;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Runs real commands on doubtful snapshots, and compares what they do with the manual's table. */
 @Tag("vault")

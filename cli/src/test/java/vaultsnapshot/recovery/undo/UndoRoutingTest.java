@@ -14,14 +14,14 @@ import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.Revert;
-import vaultsnapshot.recovery.merge.SampleMerge;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Which writes of an undo go through the API, and which need a pause. */
 final class UndoRoutingTest {

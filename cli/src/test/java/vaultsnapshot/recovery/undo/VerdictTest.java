@@ -11,7 +11,6 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.merge.SampleMerge;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -24,7 +23,8 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.plans.SampleMerge;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * The result of an undo, after an incident that changed a policy from "good" to "bad". Each test

@@ -20,7 +20,7 @@ import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.samconfig.SamConfig;
 import vaultsnapshot.stack.samconfig.Toml;
 import vaultsnapshot.support.fakes.NoAws;
-import vaultsnapshot.template.Template;
+import vaultsnapshot.support.template.Template;
 
 final class ParameterCheckTest {
   private static final String SECRET =

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.samconfig.SamConfig;
 import vaultsnapshot.support.SampleSamConfig;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
 
 /** Runs the real {@code sam deploy} against LocalStack, with a small stand-in for the template. */

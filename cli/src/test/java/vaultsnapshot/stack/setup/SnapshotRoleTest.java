@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.stack.setup.SetupPlan.Part;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class SnapshotRoleTest {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * Damages a cluster with {@link vaultsnapshot.support.everything.Everything} in a random order.

@@ -2,8 +2,8 @@ package vaultsnapshot.support.everything;
 
 import java.util.Optional;
 import java.util.function.Function;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.TestServerException;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * Compares one piece of data.

@@ -1,8 +1,8 @@
 package vaultsnapshot.support.everything;
 
 import java.util.List;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * The data of a cluster with one of everything.

@@ -8,7 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * The plugin {@code acme}. Servers register it, but it ends at once, as a file for another

@@ -1,9 +1,9 @@
 package vaultsnapshot.support.everything;
 
 import java.time.Duration;
-import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalIssuer;
+import vaultsnapshot.support.servers.backends.LocalIssuer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
 
 /** Login methods of each type, with their users and roles, and tokens. */
 final class LoginMethods {

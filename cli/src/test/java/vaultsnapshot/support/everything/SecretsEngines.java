@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
 
 /** Secrets engines of each type, with their data. */
 final class SecretsEngines {

@@ -41,10 +41,10 @@ import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.StoredKeys;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * Answers what a restore and a pause ask, in a time that only passes while they wait. It is for the

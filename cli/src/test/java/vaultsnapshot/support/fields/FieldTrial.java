@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
 
 /** One field of one item. No other trial changes that item at the same time. */
 public final class FieldTrial {

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalIssuer;
-import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.LocalIssuer;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** Fills a cluster with an item for each writable field of each kind of item. */
 public final class FieldTrials {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** A server's description of its API. In paths, {@code {}} stands for each parameter. */
 final class OpenApi {

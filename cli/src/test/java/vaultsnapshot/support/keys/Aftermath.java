@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.BackupFunction;
-import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.backup.BackupFunction;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * Judges a cluster on the day after a restore, through the server's API.

@@ -18,13 +18,13 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.HaProxy;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * A cluster as users have it: three audited nodes behind a firewall, a load balancer and a slow

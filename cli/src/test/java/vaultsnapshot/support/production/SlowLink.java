@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import vaultsnapshot.support.servers.TcpListener;
+import vaultsnapshot.support.servers.proxies.TcpListener;
 
 /**
  * A TCP relay with the latency and bandwidth of a VPN: 20 Mbit/s up and 100 Mbit/s down, shared by

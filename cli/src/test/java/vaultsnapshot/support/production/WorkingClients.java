@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.TestServerException;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** Applications that keep writing secrets. They record each confirmed write, and their downtime. */
 public final class WorkingClients implements AutoCloseable {

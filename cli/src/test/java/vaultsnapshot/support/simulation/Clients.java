@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** Checks after an {@code undo} what only the cluster's clients would notice. */
 public final class Clients {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
 /**

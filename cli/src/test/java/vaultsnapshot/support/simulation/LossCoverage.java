@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
 /**

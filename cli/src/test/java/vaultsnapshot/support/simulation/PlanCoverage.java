@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.commands.JsonPlan;
 
 /**
  * Checks that every change that Vault's API shows after a run is in the run's JSON plan.

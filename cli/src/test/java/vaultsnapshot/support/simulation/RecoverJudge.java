@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
 /**

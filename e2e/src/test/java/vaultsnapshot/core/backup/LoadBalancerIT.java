@@ -22,7 +22,6 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
@@ -30,11 +29,13 @@ import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.proxies.Relay;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Backups and restores through load balancers that also use standbys. The nodes' own addresses

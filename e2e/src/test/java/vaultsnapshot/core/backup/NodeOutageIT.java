@@ -26,22 +26,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.backup.OutageCommands.Outage;
 import vaultsnapshot.core.backup.OutageCommands.Route;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.Closeables;
-import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.Closeables;
+import vaultsnapshot.support.backup.BackupFixture;
+import vaultsnapshot.support.clients.TestVaultClient;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.HaProxy;
-import vaultsnapshot.support.servers.HaProxy.Mode;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.proxies.HaProxy.Mode;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /**
  * Backs up and recovers three nodes behind HAProxy without health checks, while one of them can't

@@ -16,14 +16,14 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.HaProxy;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** Runs the CLI's commands against three nodes, immediately after one of them has failed. */
 record OutageCommands(LocalCluster cluster, Path folder) {

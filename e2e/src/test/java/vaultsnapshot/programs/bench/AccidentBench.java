@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.fakes.KvSnapshot;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.snapshots.KvSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * Measures {@code diff} and {@code undo --dry-run} after many deletions. Start it with {@code

@@ -30,16 +30,16 @@ import okio.Buffer;
 import okio.BufferedSink;
 import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
 import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Compares the packaged function with curl and the AWS CLI. */
 final class BackupBench {

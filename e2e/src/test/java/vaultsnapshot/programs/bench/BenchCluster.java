@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A cluster, and a folder in which commands for it run. */
 record BenchCluster(LocalCluster server, WorkFolder folder) implements AutoCloseable {

@@ -8,8 +8,8 @@ import java.util.Locale;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.Stage;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.ExpiringTokens;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.ExpiringTokens;
 
 /**
  * Brings an AppRole back into three nodes, first in a quiet cluster, and then while ten tokens

@@ -3,7 +3,7 @@ package vaultsnapshot.programs.bench;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import vaultsnapshot.support.servers.StateHome;
+import vaultsnapshot.support.commands.StateHome;
 
 /**
  * The cost of a command.

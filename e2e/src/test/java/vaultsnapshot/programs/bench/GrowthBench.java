@@ -11,9 +11,9 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Measures how the commands' CPU time grows with each kind of thing. Start it with {@code

@@ -8,10 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.support.fakes.OtherToolsFiles;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.snapshots.OtherToolsFiles;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /**
  * Measures how {@code --history} selects among 10,000 objects of a year. Start it with {@code

@@ -16,11 +16,11 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.DynamicUsers;
-import vaultsnapshot.support.servers.ExpiringTokens;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.DynamicUsers;
+import vaultsnapshot.support.servers.vault.ExpiringTokens;
 
 /**
  * In the cluster of {@link BusyPauseBench}, a new client writes at a random moment of each attempt.

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Shows that the cost of {@code recover --paths} hardly grows with the number of lines. Start it

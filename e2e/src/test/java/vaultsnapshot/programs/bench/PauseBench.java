@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * Compares the pause of {@code recover} with the plan's estimate, and with the time in which {@code

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Recovers many secrets from a snapshot of 1 GB, and compares this with a shell loop. Start it with

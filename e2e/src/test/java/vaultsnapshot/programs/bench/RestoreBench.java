@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
  * Measures what the checks with keys add to a restore, from the command's start until the cluster

@@ -10,9 +10,9 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
-import vaultsnapshot.support.fakes.KvSnapshot;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.snapshots.KvSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Two generated snapshots that differ in one KV secret, and the commands that read them. */
 record SampleSnapshots(WorkFolder folder, int secrets) {

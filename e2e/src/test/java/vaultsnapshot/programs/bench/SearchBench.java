@@ -17,13 +17,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.operator.KvEngines;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /**
  * Measures the commands that read many snapshots of a bucket. Start it with {@code bench/search}.

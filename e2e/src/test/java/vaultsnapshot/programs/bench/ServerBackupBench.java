@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
-import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.fakes.FakeBucket;
 
 /**
  * Measures a backup of a real server beside a download that discards the snapshot, and estimates

@@ -11,10 +11,10 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.WorkingClients;
-import vaultsnapshot.support.servers.ExpiringTokens;
-import vaultsnapshot.support.servers.HaProxy;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.vault.ExpiringTokens;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Compares a pause's estimate with the clients' downtime on a {@link ProductionCluster}. Start it

@@ -17,11 +17,11 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.production.SlowLink;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Measures what a slow link adds to {@code recover} and {@code undo}. Start it with {@code

@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.StartUpCache;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.Events;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.backup.Events;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.StartUpCache;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Terminal;
 
 /**
  * Backs up a real server, recovers a destroyed secret, and undoes an accident. {@code ./demo}

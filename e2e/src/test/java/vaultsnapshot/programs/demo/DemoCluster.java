@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** The cluster and the bucket that the demo and the playground use. */
 record DemoCluster(LocalCluster vault) {

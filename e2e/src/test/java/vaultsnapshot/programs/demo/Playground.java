@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.lambda.Events;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.backup.Events;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Runs the servers of {@code ./demo --shell} until standard input ends. When they are ready, it

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** A compromised cluster, and an operator who does what the text around attack.md's blocks says. */
 final class Attack {

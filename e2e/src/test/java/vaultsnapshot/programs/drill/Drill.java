@@ -21,19 +21,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Damages a cluster of three nodes in every way that docs/recover/restore.md and docs/outage

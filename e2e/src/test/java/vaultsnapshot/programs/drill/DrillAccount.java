@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.LambdaHost;
 
 /** A LocalStack that runs the deployed functions, and has the manual's example buckets. */

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** The variants of the pages that {@code ./drill} doesn't try. */
 final class DrillIT {

@@ -6,7 +6,7 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
 import vaultsnapshot.support.fakes.LoopbackServer;
-import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** Lets {@code ssh} run commands on the local servers as if each had a host of its own. */
 final class FakeSsh implements AutoCloseable {

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.shell.Terminal;
 
 /** Types the runbooks' commands as if in one shell, and saves the keys that they print. */
 final class Operator {

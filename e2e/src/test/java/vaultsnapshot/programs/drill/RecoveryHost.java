@@ -7,14 +7,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
-import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.shell.Terminal;
 
 /** A home directory and a terminal, with the programs that the runbooks call. */
 final class RecoveryHost implements AutoCloseable {

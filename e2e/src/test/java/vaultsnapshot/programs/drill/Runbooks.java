@@ -10,8 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Collects the commands that a reader meets who follows the runbooks' links. The order comes from

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Applies only the module's Vault resources, because its stack takes minutes to deploy. */
 final class ModuleRenameIT {

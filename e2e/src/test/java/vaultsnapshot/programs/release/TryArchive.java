@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.KvStore;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.StateHome;
+import vaultsnapshot.support.commands.StateHome;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.KvStore;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Takes a backup and recovers a secret with an unpacked archive. scripts_test.py runs this. */
 public final class TryArchive {

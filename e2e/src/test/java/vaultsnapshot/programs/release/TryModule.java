@@ -27,15 +27,15 @@ import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.SampleSamConfig;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.LambdaHost;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Follows docs/setup/terraform.md with a release archive, from the first apply to destroy.

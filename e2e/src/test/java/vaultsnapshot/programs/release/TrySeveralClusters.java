@@ -8,11 +8,11 @@ import java.util.List;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.manual.Page;
+import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.LambdaHost;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Deploys two stacks with one Vault provider, and follows the manual from that mistake to its

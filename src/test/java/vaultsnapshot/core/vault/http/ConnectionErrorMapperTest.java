@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.core.errors.ConnectionHelp;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.http.ConnectionErrorMapper.Contact;
+import vaultsnapshot.support.clients.TestVaultClient;
 
 final class ConnectionErrorMapperTest {
   @ParameterizedTest

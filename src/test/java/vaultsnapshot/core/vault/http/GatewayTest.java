@@ -2,8 +2,8 @@ package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
 import static vaultsnapshot.support.fakes.FakeVault.json;
 import static vaultsnapshot.support.fakes.FakeVault.redirect;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
@@ -26,9 +26,9 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.Closeables;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.Closeables;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
 /** The answers of gateways that nginx doesn't give in {@code GatewayIT}. */

@@ -2,8 +2,8 @@ package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.FakeVault.HEALTH;
 import static vaultsnapshot.support.fakes.FakeVault.LEADER;
 import static vaultsnapshot.support.fakes.FakeVault.error;
@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 

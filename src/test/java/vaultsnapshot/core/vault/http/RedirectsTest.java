@@ -2,8 +2,8 @@ package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.FakeVault.SNAPSHOT;
 import static vaultsnapshot.support.fakes.FakeVault.redirect;
 
@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.vault.Closeables;
 import vaultsnapshot.core.vault.SnapshotDownload;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.Closeables;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 import vaultsnapshot.support.fakes.RefusingPort;

@@ -2,9 +2,9 @@ package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.SharedCertificates.CA;
 
 import java.io.IOException;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.vault.Closeables;
-import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.Closeables;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 

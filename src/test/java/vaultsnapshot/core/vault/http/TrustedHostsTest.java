@@ -8,7 +8,7 @@ import java.util.List;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class TrustedHostsTest {

@@ -23,25 +23,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import vaultsnapshot.core.config.Explained;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.secret.SecretStore;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.Explained;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.shell.Shell;
 
 /**
  * Follows docs/setup/login.md from AppRole to IAM authentication, with a real Vault and an STS

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.config.Explained;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.Explained;
+import vaultsnapshot.support.clients.TestVaultClient;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** OpenBao still answers status requests while its audit device is blocked, but logins hang. */
 final class BlockedAuditDeviceIT {

@@ -2,9 +2,9 @@ package vaultsnapshot.core.vault.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.config.Explained.PERMANENT;
-import static vaultsnapshot.core.config.Explained.TEMPORARY;
-import static vaultsnapshot.core.vault.TestVaultClient.activeNode;
+import static vaultsnapshot.support.Explained.PERMANENT;
+import static vaultsnapshot.support.Explained.TEMPORARY;
+import static vaultsnapshot.support.clients.TestVaultClient.activeNode;
 import static vaultsnapshot.support.fakes.FakeVault.error;
 import static vaultsnapshot.support.fakes.FakeVault.json;
 
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 

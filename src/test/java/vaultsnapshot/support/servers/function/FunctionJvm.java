@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.TestServerException;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Builds the command that starts a function as Lambda does. */
 final class FunctionJvm {

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BridgeRelay;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.TestServerException;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.proxies.BridgeRelay;
 
 /** Runs commands with {@code sam} as users type them, but without their AWS account. */
 public final class SamCli {

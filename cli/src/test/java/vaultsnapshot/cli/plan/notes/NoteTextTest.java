@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -17,6 +16,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.plans.SamplePlans;
 
 /** The notes with a flag, a marker or many values. A saved plan can give them any values. */
 final class NoteTextTest {

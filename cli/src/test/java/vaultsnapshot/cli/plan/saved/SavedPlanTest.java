@@ -2,11 +2,11 @@ package vaultsnapshot.cli.plan.saved;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.cli.plan.SamplePlans.change;
-import static vaultsnapshot.cli.plan.SamplePlans.incident;
-import static vaultsnapshot.cli.plan.SamplePlans.plan;
-import static vaultsnapshot.cli.plan.SamplePlans.report;
-import static vaultsnapshot.cli.plan.SamplePlans.rotated;
+import static vaultsnapshot.support.plans.SamplePlans.change;
+import static vaultsnapshot.support.plans.SamplePlans.incident;
+import static vaultsnapshot.support.plans.SamplePlans.plan;
+import static vaultsnapshot.support.plans.SamplePlans.report;
+import static vaultsnapshot.support.plans.SamplePlans.rotated;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -25,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.RecordJson;
@@ -37,6 +36,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
+import vaultsnapshot.support.plans.SamplePlans;
 
 final class SavedPlanTest {
 

@@ -18,9 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.Commands;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
@@ -33,6 +31,8 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.plans.SamplePlans;
 
 final class ShowCommandTest {
   @TempDir private Path home;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.support.plans.SamplePlans;
 
 final class PlanRecapTest {
   @Test

@@ -2,10 +2,10 @@ package vaultsnapshot.cli.plan.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.plan.SamplePlans.change;
-import static vaultsnapshot.cli.plan.SamplePlans.incident;
-import static vaultsnapshot.cli.plan.SamplePlans.plan;
-import static vaultsnapshot.cli.plan.SamplePlans.report;
+import static vaultsnapshot.support.plans.SamplePlans.change;
+import static vaultsnapshot.support.plans.SamplePlans.incident;
+import static vaultsnapshot.support.plans.SamplePlans.plan;
+import static vaultsnapshot.support.plans.SamplePlans.report;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.plan.SamplePlans;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.notes.ReasonTexts;
 import vaultsnapshot.cli.plan.policy.PolicyDiff;
@@ -47,6 +46,7 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.GoldenFile;
+import vaultsnapshot.support.plans.SamplePlans;
 
 /**
  * Compares screens with the files in {@code cli/src/test/resources/plans}. {@code -Dgolden=update}

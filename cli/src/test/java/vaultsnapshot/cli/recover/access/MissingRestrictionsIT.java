@@ -8,13 +8,13 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** Recovers logins whose entities were deleted with them. */
 @Tag("both-products")

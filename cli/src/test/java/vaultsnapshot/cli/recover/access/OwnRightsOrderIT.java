@@ -21,11 +21,11 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /**
  * Incidents after which the operator's rights come from somewhere else than before. The run must

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Attaches a policy in each auth method that the server has built in. */

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,23 +23,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.FaultyConnection.Fault;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.FaultyConnection.Fault;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.operator.OperatorSteps;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
 @Tag("both-products")

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Situations in which the usual advice would be untrue, or would do hidden harm. */

@@ -17,15 +17,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.FaultyConnection.Fault;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.failures.MixedIncident.Kind;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.FaultyConnection.Fault;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /**
  * Fails each write request of a {@link MixedIncident} in turn. By default, it runs a seeded sample.

@@ -18,21 +18,21 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.write.roles.RoleTrials;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fields.FieldTrial;
 import vaultsnapshot.support.fields.FieldTrial.Step;
 import vaultsnapshot.support.fields.FieldTrials;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Sets, changes and unsets each writable field that the server's OpenAPI describes, each in an item

@@ -1,16 +1,16 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.operator.OperatorSteps;
 
 /** A recovered CA gets its CRL, and becomes the default again. */
 @Tag("both-products")

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LdapServer;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.operator.OperatorSteps;
+import vaultsnapshot.support.servers.backends.LdapServer;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Recovered libraries, static roles, users and groups work with a real LDAP server. */
 @Tag("vault")

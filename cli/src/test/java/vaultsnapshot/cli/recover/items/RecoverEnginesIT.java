@@ -27,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -41,9 +38,12 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.KvEngines;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
 @Tag("both-products")

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.json;
+import static vaultsnapshot.support.operator.OperatedCluster.json;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -14,25 +14,25 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.clients.WritingClient;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Brings back the disabled engines and auth methods of a cluster with one of everything. */
 @Tag("both-products")

@@ -1,18 +1,18 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /** OpenBao's workflows, which it stores outside all engines. */
 final class WorkflowsIT {

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static vaultsnapshot.cli.recover.OperatedCluster.json;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -30,18 +30,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.PastedVaultCommands;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.Seed;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PastedVaultCommands;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** What {@code --field} and {@code --live-version} write, save and refuse. */
 @Tag("both-products")

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.FakeKms;
-import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.fakes.FakeKms;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Reads and recovers secrets from snapshots that AWS KMS has sealed. */
 final class KmsSnapshotsIT {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.operator.KvEngines;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A single node, with what the tests of KV secrets need to run the CLI against it. */
 final class KvCluster implements AutoCloseable {

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.KvEngines;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.shell.Terminal;
 
 /** What answers a prompt, and how secrets appear on a terminal or in a pipe. */
 final class PromptsAndOutputIT {

@@ -21,20 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.KvEngines;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Recovers single KV secrets, prefixes and disabled KV engines. */
 @Tag("both-products")

@@ -1,8 +1,8 @@
 package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.json;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -10,14 +10,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /** What {@code recover} and {@code undo} must do alike with secrets and tunings. */
 final class SameRulesIT {

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.paths;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
 
 /**
  * Several paths in one {@code recover}, each damaged at another time before the newest snapshot.

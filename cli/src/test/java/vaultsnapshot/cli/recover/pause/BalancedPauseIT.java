@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,19 +22,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.production.ProductionCluster;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.HaProxy;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Relay;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.proxies.Relay;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** Faults behind a TCP round-robin balancer, where each new connection leads to another node. */
 final class BalancedPauseIT {

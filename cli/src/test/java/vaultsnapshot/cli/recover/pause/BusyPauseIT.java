@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.nio.file.Path;
@@ -15,23 +15,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.DynamicUsers;
-import vaultsnapshot.support.servers.ExpiringTokens;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.PostgresServer;
-import vaultsnapshot.support.servers.VaultAgent;
+import vaultsnapshot.support.clients.VaultAgent;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.DynamicUsers;
+import vaultsnapshot.support.servers.vault.ExpiringTokens;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** An AppRole comes back into three nodes in which tokens expire all the time. */
 @Tag("both-products")

@@ -1,8 +1,8 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.json;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.HashMap;
 import java.util.List;
@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Machine;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** Colleagues write quotas during a pause, and after its command was killed. */
 @Tag("both-products")

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -33,32 +33,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.PrintedCommand;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.KvEngines;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.BaoAnswer;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.clients.WritingClient;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.KvEngines;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoAnswer;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.ArchiveBuilder;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Brings an auth method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {

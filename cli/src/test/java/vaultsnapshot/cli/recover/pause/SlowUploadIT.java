@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.net.URI;
 import java.util.HashMap;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FaultProxy;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.production.SlowLink;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A deleted mount of 12 MB, which needs about 5 s on the link, and a listener that allows 2 s. */
 @Tag("both-products")

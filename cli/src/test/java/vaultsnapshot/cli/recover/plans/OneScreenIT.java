@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.OperatedCluster;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Terminal;
 
 /**
  * An operator handles incidents on a terminal with 80 columns, and enters the keys once for each.

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.recover.FaultyConnection;
-import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.operator.FaultyConnection;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Recovers over a link that is slow enough for every possible request to be in flight. */
 final class ParallelismIT {

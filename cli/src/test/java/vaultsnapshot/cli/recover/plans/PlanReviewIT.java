@@ -18,17 +18,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.approval.PathList;
-import vaultsnapshot.cli.recover.Buckets;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.Buckets;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Terminal;
 
 /**
  * An engineer reviews an undo on a terminal, narrows it, and applies it, with the keys entered

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.Repository;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.ClusterKeys;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.ClusterKeys;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.

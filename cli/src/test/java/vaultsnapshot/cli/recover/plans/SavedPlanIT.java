@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
 
 /** A plan is saved and reviewed, the cluster lives on, and the plan is applied later. */
 final class SavedPlanIT {

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
+import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,16 +22,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandRunner;
-import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.Decrypted;
 import vaultsnapshot.recovery.restore.RestoreDamage;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
@@ -41,9 +36,14 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
 
 /** Records that don't decrypt, in snapshots with correct checksums and in the running cluster. */
 @Tag("both-products")

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class ExpiredSecretsIT {
   @AutoClose private static OpenSnapshot onlyKvV2;

@@ -22,11 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.CountingArchive;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -34,6 +31,9 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KeyMetadataField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.TimeField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.VersionMetadataField;
+import vaultsnapshot.support.snapshots.CountingArchive;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Tests that the deletion times from the damage check save work, and never hide an expiry. */
 final class ExpiredSecretsTest {

@@ -17,14 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.CountingArchive;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.support.snapshots.CountingArchive;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * Compares two ways to read a pair of snapshots. The fast one unpacks them, skips identical records

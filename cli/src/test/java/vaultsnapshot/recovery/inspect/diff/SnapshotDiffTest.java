@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Compares two snapshots of a real OpenBao, with an incident between them. */
 final class SnapshotDiffTest {

@@ -21,10 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.fakes.KvSnapshot;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.snapshots.KvSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class StorageUsageTest {
   @AutoClose private StagedFile scratch;

@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.support.snapshots.CraftedSnapshot;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class RecordCheckTest {
   private static final byte[] GARBAGE = "not encrypted".getBytes(StandardCharsets.UTF_8);

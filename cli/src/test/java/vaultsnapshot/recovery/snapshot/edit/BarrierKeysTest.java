@@ -13,11 +13,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Production and staging are two recorded clusters. */
 final class BarrierKeysTest {

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Gives an engine in a snapshot another plugin, so that a test needs no plugin that runs. */
 public final class ChangedMounts {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** What a cluster gets of a recorded snapshot with a database engine, for each purpose. */
 final class DataFilterTest {

@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.products.MountEntry;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class ProductConversionTest {
   private final RewriteReport report = new RewriteReport();

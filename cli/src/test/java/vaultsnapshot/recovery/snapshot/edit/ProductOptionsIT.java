@@ -34,11 +34,11 @@ import vaultsnapshot.recovery.snapshot.products.ListingRules;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions.Option;
-import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Compares {@link ProductOptions} with both servers. A new version with a new option fails here.

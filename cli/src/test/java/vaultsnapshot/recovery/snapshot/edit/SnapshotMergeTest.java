@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.snapshot.edit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -25,12 +25,12 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
-import vaultsnapshot.recovery.snapshot.kv.AllSecrets;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.snapshots.AllSecrets;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
 final class SnapshotMergeTest {

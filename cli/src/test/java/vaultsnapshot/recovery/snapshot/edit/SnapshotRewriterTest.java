@@ -22,7 +22,6 @@ import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
@@ -30,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class SnapshotRewriterTest {
   @Test

@@ -17,11 +17,11 @@ import org.apache.commons.compress.compressors.snappy.SnappyCompressorOutputStre
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class RecordReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-24T14:00:00Z");

@@ -3,10 +3,10 @@ package vaultsnapshot.recovery.snapshot.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.json;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shamirKey;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.json;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.shamirKey;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -25,10 +25,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Compares the secrets in snapshots with recorded responses of the server's API. */
 final class KvSecretsTest {

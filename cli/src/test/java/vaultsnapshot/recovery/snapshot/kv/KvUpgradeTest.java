@@ -18,8 +18,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.usage.StorageUsage;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.snapshots.AllSecrets;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /**
  * OpenBao 2.7 took this snapshot while it upgraded {@code late/} to KV v2, after 10 of 40 secrets.

@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.snapshot.seal;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.combine;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shares;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.combine;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.shares;
 
 import java.io.IOException;
 import java.util.List;

@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.snapshot.unseal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
-import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
+import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
@@ -27,6 +26,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.support.fakes.NoAws;
+import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Which keys the user is asked for, and which doubts are shown. */
 final class SnapshotUnsealerTest {

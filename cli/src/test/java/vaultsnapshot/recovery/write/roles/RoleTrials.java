@@ -25,8 +25,8 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Reverts roles through the API, and compares their stored records through {@code sys/raw}. */
 public final class RoleTrials {

@@ -15,12 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class RoleWriteTest {

@@ -18,7 +18,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.SlowLink;
 import vaultsnapshot.support.production.WorkingClients;
-import vaultsnapshot.support.servers.HaProxy;
+import vaultsnapshot.support.servers.proxies.HaProxy;
 
 /**
  * Over this link, one try takes as long as two requests of the clients. With three nodes, evenly

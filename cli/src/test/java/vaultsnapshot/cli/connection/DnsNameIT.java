@@ -1,0 +1,89 @@
+package vaultsnapshot.cli.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.commands.CommandLineProcess;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.servers.proxies.Relay;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+
+/** One DNS name for all nodes, which is also the api_addr of each node. */
+final class DnsNameIT {
+  private static final List<String> IP_ADDRESSES = List.of("127.0.0.2", "127.0.0.3", "127.0.0.4");
+
+  private static Result withLeaderLast;
+  private static Result withSealedNodeFirst;
+
+  @BeforeAll
+  static void listPeers(@TempDir Path folder) throws IOException {
+    Machine.assumeLinux("more loopback addresses than 127.0.0.1");
+    Path hosts =
+        Files.writeString(
+            folder.resolve("hosts"),
+            String.join(" vault.lab\n", IP_ADDRESSES) + " vault.lab\n127.0.0.1 localhost\n");
+    List<Relay> relays = new ArrayList<>();
+    int port = 0;
+    for (String address : IP_ADDRESSES) {
+      Relay relay = Relay.closedAt(InetAddress.ofLiteral(address), port);
+      port = relay.address().getPort();
+      relays.add(relay);
+    }
+    URI name = URI.create("https://vault.lab:" + port);
+    try (LocalCluster cluster = LocalCluster.startAdvertising(name, IP_ADDRESSES.size())) {
+      CommandLineProcess cli =
+          new CommandLineProcess(
+              folder,
+              Map.of(
+                  "JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts,
+                  "VAULT_ADDR", name.toString(),
+                  "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+                  "VAULT_TLS_SERVER_NAME", "localhost",
+                  "VAULT_TOKEN", cluster.keys().rootToken()));
+      List<LocalNode> leaderLast = new ArrayList<>(cluster.standbys());
+      leaderLast.add(cluster.leader());
+      for (int i = 0; i < relays.size(); i++) {
+        relays.get(i).switchTo(leaderLast.get(i).address());
+        relays.get(i).open();
+      }
+
+      withLeaderLast = cli.run("raft", "peers");
+
+      // A restarted node is sealed.
+      LocalNode first = leaderLast.getFirst();
+      first.kill();
+      first.start();
+      withSealedNodeFirst = cli.run("raft", "peers");
+    } finally {
+      relays.forEach(Relay::close);
+    }
+  }
+
+  @Test
+  void leaderIsFoundAtTheLastIpAddress() {
+    assertWorks(withLeaderLast);
+  }
+
+  @Test
+  void sealedNodeIsSkipped() {
+    assertWorks(withSealedNodeFirst);
+  }
+
+  private static void assertWorks(Result peers) {
+    assertThat(peers.exitCode()).as(peers.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(peers.out()).contains("leader", "follower");
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs the CLI, in this JVM or as a process, and reads its plans and suggested commands. */
+package vaultsnapshot.support.commands;

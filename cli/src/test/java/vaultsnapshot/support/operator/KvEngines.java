@@ -1,0 +1,40 @@
+package vaultsnapshot.support.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoApi;
+
+public final class KvEngines {
+  private KvEngines() {}
+
+  /** Enables a KV engine, and waits until it accepts requests. */
+  public static void mount(BaoApi api, String path, String version) {
+    JsonObject options = new JsonObject();
+    options.addProperty("version", version);
+    JsonObject body = new JsonObject();
+    body.addProperty("type", "kv");
+    body.add("options", options);
+    api.post("sys/mounts/" + path, body);
+    if (version.equals("2")) {
+      Waiting.until(
+          path + ": KV v2 answers",
+          Duration.ofSeconds(30),
+          () -> api.statusOf(path + "/config").equals(Optional.of(200)));
+    }
+  }
+
+  /** Deletes the data of MOUNT/db, which must be the mount's only secret. */
+  public static void loseData(OperatedCluster vault, String mount) {
+    String storage = "sys/raw/logical/" + vault.read("sys/mounts/" + mount, "uuid") + "/";
+    vault.delete(firstIn(vault, firstIn(vault, firstIn(vault, storage) + "versions/")));
+    assertThat(vault.admin().statusOf(mount + "/data/db")).contains(500);
+  }
+
+  private static String firstIn(OperatedCluster vault, String path) {
+    return path + vault.admin().list(path).getFirst();
+  }
+}

@@ -1,0 +1,312 @@
+package vaultsnapshot.support.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.VaultVariables;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.simulation.AdviceJudge;
+import vaultsnapshot.support.simulation.ClusterView;
+import vaultsnapshot.support.simulation.Thing;
+
+/** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
+public final class OperatedCluster implements AutoCloseable {
+
+  private final LocalCluster cluster;
+  private final WorkFolder folder = WorkFolder.temporary("operator");
+  private final Map<String, String> variables = new HashMap<>();
+
+  private int snapshots;
+
+  public OperatedCluster(int nodes) {
+    this(LocalCluster.start(nodes));
+  }
+
+  public OperatedCluster(LocalCluster cluster) {
+    this.cluster = cluster;
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+  }
+
+  public LocalCluster cluster() {
+    return cluster;
+  }
+
+  public BaoApi admin() {
+    return cluster.admin();
+  }
+
+  public Map<String, String> variables() {
+    return Map.copyOf(variables);
+  }
+
+  public Path file(String name) {
+    return folder.resolve(name);
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // Without values, the text is no format.
+  public static JsonObject json(String text, Object... values) {
+    return JsonParser.parseString(values.length == 0 ? text : text.formatted(values))
+        .getAsJsonObject();
+  }
+
+  /** Returns the answer's data, if it has any. */
+  public JsonObject write(String path, String body, Object... values) {
+    return Json.objectOrEmpty(admin().post(path, json(body, values)).body(), "data");
+  }
+
+  public JsonObject read(String path) {
+    return admin().get(path).data();
+  }
+
+  public String read(String path, String field) {
+    return read(path).get(field).getAsString();
+  }
+
+  public boolean has(String path) {
+    return admin().statusOf(path).equals(Optional.of(200));
+  }
+
+  public void delete(String... paths) {
+    Stream.of(paths).forEach(admin()::delete);
+  }
+
+  /** Enables an engine or an auth method, and returns its accessor. */
+  public String enable(String path, String type) {
+    if (type.startsWith("kv")) {
+      KvEngines.mount(admin(), path, type.substring("kv".length()));
+    } else {
+      write((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "{'type':'%s'}", type);
+    }
+    return read((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "accessor");
+  }
+
+  /** Leaves the pause that a killed command leaves. */
+  public void leavePause() throws IOException, InterruptedException {
+    Environment environment = new Environment(variables(), new Problems());
+    try (VaultClient client =
+        new VaultClient(VaultVariables.settings(environment), Instant.now().plusSeconds(60))) {
+      DataApi api = client.data(new Secret(cluster.keys().rootToken()), "");
+      ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
+    }
+  }
+
+  public void move(String from, String to) {
+    String id =
+        write("sys/remount", "{'from':'%s','to':'%s'}", from, to).get("migration_id").getAsString();
+    Waiting.until(
+        "the move",
+        Duration.ofSeconds(30),
+        () -> read("sys/remount/status/" + id).toString().contains("success"));
+  }
+
+  /** Creates an entity or a group, and returns its ID. */
+  public String identity(String kind, String name, String body, Object... values) {
+    write("identity/%s/name/%s".formatted(kind, name), body, values);
+    return id(kind, name);
+  }
+
+  public String id(String kind, String name) {
+    return read("identity/%s/name/%s".formatted(kind, name), "id");
+  }
+
+  public void alias(String entity, String accessor, String name) {
+    write(
+        "identity/entity-alias",
+        "{'name':'%s','canonical_id':'%s','mount_accessor':'%s'}",
+        name,
+        entity,
+        accessor);
+  }
+
+  /** Logs in, and returns the answer's {@code auth}. */
+  public JsonObject logIn(String path, String body, Object... values) {
+    return admin().withToken("").post(path, json(body, values)).auth();
+  }
+
+  /** Returns an orphan token with this policy and {@code default}. */
+  public String logInWithPolicy(String policy) {
+    return admin()
+        .post("auth/token/create-orphan", Json.of("policies", List.of(policy)))
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
+  /** Returns whether the token of a login may read a path. */
+  public boolean mayRead(JsonObject login, String path) {
+    return admin()
+        .withToken(login.get("client_token").getAsString())
+        .statusOf(path)
+        .equals(Optional.of(200));
+  }
+
+  /** Returns the snapshots before and after an incident. */
+  public String[] around(Runnable incident) {
+    String from = snapshot();
+    incident.run();
+    return new String[] {from, snapshot()};
+  }
+
+  /** Runs the first command that an output shows for reading or recovering something. */
+  public Result follow(String output) {
+    Matcher command = Pattern.compile("run:\\s+vault-snapshot ((?:recover|kv) .*)").matcher(output);
+    assertThat(command.find()).as(output).isTrue();
+    return run(new TestCommandLine(variables), List.of("yes"), command.group(1).split(" "));
+  }
+
+  /** Returns what is wrong with the commands that a JSON plan suggests. */
+  public List<String> judgeAdvice(Result plan, Map<String, Thing> snapshot) {
+    return new AdviceJudge(
+            JsonPlan.parse(plan.out()),
+            plan.err(),
+            ClusterView.quotaPaths(snapshot),
+            command -> paste(command.asJsonDryRun()))
+        .findFaults();
+  }
+
+  /** Returns the name of a file with a new snapshot. */
+  public String snapshot() {
+    return admin().snapshot(folder.resolve(++snapshots + ".snap")).toString();
+  }
+
+  /** Restores a snapshot with the server's own means, and waits until that has ended. */
+  public void restore(String snapshot) {
+    restore(snapshot, admin());
+  }
+
+  public void restore(String snapshot, BaoApi root) {
+    root.post("cubbyhole/newer", json("{'than':'the snapshot'}"));
+    root.restore(Path.of(snapshot), false);
+    Waiting.until(
+        "the restore",
+        Duration.ofMinutes(1),
+        () ->
+            root.statusOf("cubbyhole/newer").equals(Optional.of(404))
+                && root.statusOf("sys/mounts").equals(Optional.of(200))
+                && has("sys/health"));
+  }
+
+  public List<String> keys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  /**
+   * Returns the lines of {@code diff}, with single blanks. One snapshot is compared with the
+   * cluster.
+   */
+  public List<String> diff(String... snapshots) {
+    Result result =
+        run(
+            new TestCommandLine(variables),
+            List.of(),
+            Stream.concat(Stream.of("diff"), Stream.of(snapshots)).toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result
+        .out()
+        .lines()
+        .map(line -> line.replaceAll(" +", " ").replaceFirst(",? at [-\\dT:Z]+$", ""))
+        .toList();
+  }
+
+  /** Runs {@code recover}, and agrees to all that it asks. */
+  public Result recover(String snapshot, String... arguments) {
+    return recover(new TestCommandLine(variables), snapshot, arguments);
+  }
+
+  public Result recover(TestCommandLine cli, String snapshot, String... arguments) {
+    return run(
+        cli,
+        List.of("yes"),
+        join(List.of("recover", "--snapshot", snapshot, "--confirm", "127.0.0.1"), arguments));
+  }
+
+  /** Runs {@code undo}. Standard input has the keys once, and nothing else. */
+  public Result undo(String... arguments) {
+    return undo(new TestCommandLine(variables), arguments);
+  }
+
+  /** Runs {@code undo}, and presses Ctrl-C at the first output that matches. */
+  public Result undoUntil(Predicate<String> output, String... arguments) {
+    TestCommandLine cli = new TestCommandLine(variables);
+    AtomicBoolean isPressed = new AtomicBoolean();
+    cli.when(
+        text -> output.test(text) && !isPressed.getAndSet(true), Thread.currentThread()::interrupt);
+    try {
+      return undo(cli, arguments);
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
+  public Result undo(TestCommandLine cli, String... arguments) {
+    return run(cli, List.of(), join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
+  }
+
+  public TestCommandLine withToken(String token) {
+    Map<String, String> others = new HashMap<>(variables);
+    others.put("VAULT_TOKEN", token);
+    return new TestCommandLine(others);
+  }
+
+  private static String[] join(List<String> first, String... rest) {
+    return Stream.concat(first.stream(), Stream.of(rest)).toArray(String[]::new);
+  }
+
+  public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
+    cli.in(folder.folder("working directory"));
+    int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
+
+    return new Result(exitCode, cli.out(), cli.err());
+  }
+
+  /** Runs a printed command with the variables that precede it, and with more options. */
+  public Result paste(PrintedCommand command, String... options) {
+    Map<String, String> all = new HashMap<>(variables);
+    all.putAll(command.variables());
+    return run(new TestCommandLine(all), List.of(), join(command.arguments(), options));
+  }
+
+  /** Checks the exit code, and returns all that the command has printed. */
+  public static String output(Result result, int exitCode) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    return result.out() + result.err();
+  }
+
+  @Override
+  public void close() {
+
+    cluster.close();
+    folder.close();
+  }
+}

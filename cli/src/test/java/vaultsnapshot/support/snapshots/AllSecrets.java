@@ -1,0 +1,32 @@
+package vaultsnapshot.support.snapshots;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+
+/** Chooses the newest version of each secret that isn't deleted. */
+public final class AllSecrets implements KvSecrets.SecretFilter {
+  private AllSecrets() {}
+
+  /** Reads all secrets of an engine. */
+  public static void read(KvSecrets secrets, String engine, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    secrets.read(
+        secrets.namespace().mountOf(engine).orElseThrow(), List.of(""), new AllSecrets(), receiver);
+  }
+
+  @Override
+  public boolean wants(String name) {
+    return true;
+  }
+
+  @Override
+  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    return secret.isDeleted(takenAt) ? Optional.empty() : Optional.of(secret.currentVersion());
+  }
+}

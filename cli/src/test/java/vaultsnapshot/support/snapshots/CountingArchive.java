@@ -1,0 +1,105 @@
+package vaultsnapshot.support.snapshots;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/** An unpacked copy of a snapshot that counts how its entries are read. */
+public final class CountingArchive implements SealedSnapshot.Archive, Closeable {
+  private final StagedFile file;
+  private final UnpackedArchive unpacked;
+  private final AtomicInteger entriesRead = new AtomicInteger();
+  private final AtomicInteger splits = new AtomicInteger();
+
+  public CountingArchive(OpenSnapshot streamed, Path folder) throws IOException {
+    file = StagedFile.createIn(folder);
+    try (InputStream archive = ((PackedArchive) streamed.archive()).bytes().open()) {
+      unpacked = new UnpackedArchive(archive, file);
+    }
+  }
+
+  /** Returns how many entries were read, rather than skipped, since the last call. */
+  public int takeEntriesRead() {
+    return entriesRead.getAndSet(0);
+  }
+
+  public int splits() {
+    return splits.get();
+  }
+
+  @Override
+  public ArchiveContent open() {
+    return new Pass(unpacked.open(_ -> {}, () -> {}));
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+
+  private final class Pass implements ArchiveContent {
+    private final ArchiveContent content;
+
+    Pass(ArchiveContent content) {
+      this.content = content;
+    }
+
+    @Override
+    public Optional<byte[]> readEntry() throws IOException {
+      entriesRead.incrementAndGet();
+      return content.readEntry();
+    }
+
+    @Override
+    public void skipTowards(byte[] key) {
+      content.skipTowards(key);
+    }
+
+    @Override
+    public void skipIdentical(ArchiveContent other) throws IOException {
+      content.skipIdentical(other instanceof Pass counting ? counting.content : other);
+    }
+
+    @Override
+    public Optional<ArchiveContent> split() {
+      Optional<ArchiveContent> rest = content.split();
+      rest.ifPresent(_ -> splits.incrementAndGet());
+      return rest.map(Pass::new);
+    }
+
+    @Override
+    public String metaJson() {
+      return content.metaJson();
+    }
+
+    @Override
+    public Instant time() {
+      return content.time();
+    }
+
+    @Override
+    public byte[] readSums() throws IOException {
+      return content.readSums();
+    }
+
+    @Override
+    public byte[] readSealedSums() throws IOException {
+      return content.readSealedSums();
+    }
+
+    @Override
+    public void close() throws IOException {
+      content.close();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package vaultsnapshot.support.snapshots;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** Changes the records of a real snapshot into those of a server that the tests can't have. */
+public final class CraftedSnapshot {
+  private final OpenSnapshot original;
+  private final SortedMap<String, byte[]> records = new TreeMap<>();
+  private final JsonObject meta;
+
+  public CraftedSnapshot(OpenSnapshot original) throws IOException {
+    this.original = original;
+    try (EntryReader reader = new EntryReader(original.archive().open())) {
+      meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      while (reader.next("")) {
+        records.put(reader.key(), reader.value());
+      }
+    }
+  }
+
+  /** Begins with a recorded snapshot of OpenBao 2.7. */
+  public static CraftedSnapshot ofOpenBao() throws IOException {
+    return new CraftedSnapshot(OpenableSnapshots.openBao());
+  }
+
+  /** Begins with a recorded snapshot of Vault 1.15. */
+  public static CraftedSnapshot ofVault() throws IOException {
+    return new CraftedSnapshot(OpenableSnapshots.vault());
+  }
+
+  /** Adds a record that the keyring encrypts. */
+  public CraftedSnapshot with(String key, JsonObject content) {
+    records.put(key, original.keyring().encrypt(key, content.toString().getBytes(UTF_8)));
+    return this;
+  }
+
+  /** Adds a record as it is stored. */
+  public CraftedSnapshot withPlain(String key, byte[] value) {
+    records.put(key, value);
+    return this;
+  }
+
+  /** Returns a copy of a record's value as it is stored. */
+  public byte[] stored(String key) {
+    return records.get(key).clone();
+  }
+
+  public CraftedSnapshot without(String... prefixes) {
+    records.keySet().removeIf(key -> Stream.of(prefixes).anyMatch(key::startsWith));
+    return this;
+  }
+
+  /** Replaces the history of versions. */
+  public CraftedSnapshot withVersion(String number) {
+    return without("core/versions/")
+        .with("core/versions/" + number, Json.of("TimestampInstalled", "2026-12-01T00:00:00Z"));
+  }
+
+  public CraftedSnapshot withRaftIndex(long index) {
+    meta.addProperty("Index", index);
+    return this;
+  }
+
+  /** Moves the seal's records to the places in OpenBao's design for several seals. */
+  public CraftedSnapshot withMovedSeal() {
+    records.put("core/seals/default/shamir-config", records.remove("core/seal-config"));
+    records.put("core/seals/default/encrypted-root", records.remove(SealedSnapshot.ROOT_KEY));
+    return this;
+  }
+
+  /** Gives the encrypted records whose keys end like this another end. */
+  public CraftedSnapshot renaming(String end, String newEnd) throws IOException {
+    for (String key : records.keySet().stream().filter(each -> each.endsWith(end)).toList()) {
+      with(
+          key.substring(0, key.length() - end.length()) + newEnd,
+          original.json(key, records.remove(key)));
+    }
+    return this;
+  }
+
+  /** Returns an archive whose checksums the original's seal has encrypted. */
+  public byte[] archive() throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    records.forEach(
+        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
+    meta.addProperty("Size", state.size());
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    ArchiveWriter.write(
+        archive,
+        Instant.now(),
+        meta.toString(),
+        state.size(),
+        state::writeTo,
+        original.sealKeys()::encrypt);
+    return archive.toByteArray();
+  }
+
+  public SnapshotOrigin origin() throws IOException {
+    return SnapshotOrigin.readBeginning(new ByteArrayInputStream(archive()));
+  }
+
+  public OpenSnapshot open() throws IOException {
+    return OpenableSnapshots.sealed(archive())
+        .unseal(SealKeyUnwrapper.of(original.sealKeys().aesKey()));
+  }
+}

@@ -1,0 +1,51 @@
+package vaultsnapshot.support.snapshots;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** Changes a snapshot's records without any key, so that only the sealed checksums are wrong. */
+public final class ForgedSnapshot {
+  private final NavigableMap<String, byte[]> records = new TreeMap<>();
+  private final JsonObject meta;
+  private final byte[] sealedSums;
+
+  public ForgedSnapshot(Path original) throws IOException {
+    try (EntryReader reader = new EntryReader(Files.newInputStream(original))) {
+      meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      while (reader.next("")) {
+        records.put(reader.key(), reader.value());
+      }
+      reader.archive().readSums();
+      sealedSums = reader.archive().readSealedSums();
+    }
+  }
+
+  /** Returns the stored records, for the caller to change. */
+  public NavigableMap<String, byte[]> records() {
+    return records;
+  }
+
+  public Path writeTo(Path file) throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    records.forEach(
+        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
+    meta.addProperty("Size", state.size());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      ArchiveWriter.write(
+          out, Instant.now(), meta.toString(), state.size(), state::writeTo, _ -> sealedSums);
+    }
+    return file;
+  }
+}

@@ -1,0 +1,2 @@
+/** Starts LocalStack, which stands in for AWS. Start with {@code LocalAws}. */
+package vaultsnapshot.support.servers.aws;

@@ -1,0 +1,118 @@
+package vaultsnapshot.support.servers.proxies;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import okhttp3.tls.HeldCertificate;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalProcess;
+import vaultsnapshot.support.servers.LoopbackPorts;
+import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
+
+/** One real server with many listeners, and an nginx with many servers in front of it. */
+public final class Listeners implements AutoCloseable {
+  private final WorkFolder folder = WorkFolder.temporary("listeners");
+  private final List<JsonObject> added = new ArrayList<>();
+  private final StringBuilder gateways = new StringBuilder();
+  private final LocalCluster cluster =
+      LocalCluster.start(1, node -> added.forEach(node.getAsJsonArray("listener")::add));
+  private int lastGatewayPort;
+  private int files;
+
+  public LocalCluster cluster() {
+    return cluster;
+  }
+
+  /** Returns the name of a new file with this text. */
+  public String file(String text) {
+    String name = ++files + ".pem";
+    folder.write(name, text);
+    return folder.resolve(name).toString();
+  }
+
+  /** Adds a listener with the cluster's CA, which {@link #start} opens. */
+  public URI add(JsonObject settings) {
+    return add(certificateAndKey(), settings);
+  }
+
+  public URI add(String certificateAndKey, JsonObject settings) {
+    List<Integer> ports = LoopbackPorts.free(2);
+    String file = file(certificateAndKey);
+    settings.addProperty("address", "127.0.0.1:" + ports.getFirst());
+    settings.addProperty("cluster_address", "127.0.0.1:" + ports.getLast());
+    settings.addProperty("tls_cert_file", file);
+    settings.addProperty("tls_key_file", file);
+    added.add(Json.of("tcp", settings));
+    return URI.create("https://127.0.0.1:" + ports.getFirst());
+  }
+
+  /** Adds a server to nginx that handles all requests with one directive. */
+  public URI addGateway(String scheme, String directive) {
+    lastGatewayPort = LoopbackPorts.free(1).getFirst();
+    gateways.append(
+        "server { listen 127.0.0.1:%d %s; location / { %s; } }\n"
+            .formatted(lastGatewayPort, scheme.equals("https") ? "ssl" : "", directive));
+    return URI.create(scheme + "://127.0.0.1:" + lastGatewayPort);
+  }
+
+  /** Restarts the server with the added listeners, and starts nginx. */
+  public void start() {
+    LocalNode node = cluster.nodes().getFirst();
+    node.kill();
+    node.configure(List.of());
+    cluster.startNode(node);
+    cluster.leader();
+    folder.write(
+        "nginx.conf",
+        """
+        daemon off;
+        master_process off;
+        user root;
+        pid nginx.pid;
+        events {}
+        http {
+          access_log off;
+          client_body_temp_path temp;
+          proxy_temp_path temp;
+          fastcgi_temp_path temp;
+          scgi_temp_path temp;
+          uwsgi_temp_path temp;
+          ssl_certificate %1$s;
+          ssl_certificate_key %1$s;
+          %2$s
+        }
+        """
+            .formatted(file(certificateAndKey()), gateways));
+    String nginx = InstalledTools.nginx().toString();
+    List<String> command =
+        List.of(nginx, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
+    LocalProcess.start("nginx", folder, command, Map.of()).awaitReady(this::gatewayListens);
+  }
+
+  private String certificateAndKey() {
+    HeldCertificate server = cluster.ca().serverCertificate(SocksProxy.NAME);
+    return server.certificatePem() + server.privateKeyPkcs8Pem();
+  }
+
+  private boolean gatewayListens() {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), lastGatewayPort)) {
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    folder.close();
+    cluster.close();
+  }
+}

@@ -1,0 +1,38 @@
+package vaultsnapshot.support.servers.vault;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.List;
+
+/**
+ * A response from OpenBao.
+ *
+ * @param status the HTTP status
+ * @param body the JSON object, empty if the response has none
+ */
+public record BaoAnswer(int status, JsonObject body) {
+  /** Returns whether the status is 2xx. */
+  public boolean isSuccess() {
+    return status / 100 == 2;
+  }
+
+  /** Returns the body's {@code data}. */
+  public JsonObject data() {
+    return body.getAsJsonObject("data");
+  }
+
+  /** Returns the body's {@code auth}, which a login returns. */
+  public JsonObject auth() {
+    return body.getAsJsonObject("auth");
+  }
+
+  /** Returns a list of strings from the body. */
+  public List<String> strings(String name) {
+    return strings(body.getAsJsonArray(name));
+  }
+
+  static List<String> strings(JsonArray array) {
+    return array.asList().stream().map(JsonElement::getAsString).toList();
+  }
+}

@@ -1,0 +1,2 @@
+/** Types commands into real shells and terminals. */
+package vaultsnapshot.support.shell;
