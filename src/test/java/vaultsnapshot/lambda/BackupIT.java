@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda;
 
-import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -30,6 +29,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.backup.Events;
 import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.LoggedInvocation;
 import vaultsnapshot.support.backup.PreparedCluster;
 import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.servers.Waiting;

@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda;
 
-import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -14,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.support.backup.Events;
 import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.LoggedInvocation;
 import vaultsnapshot.support.backup.PreparedCluster;
 import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.manual.InstallGuide;

@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda;
 
-import vaultsnapshot.support.backup.LoggedInvocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -20,6 +19,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.backup.Events;
 import vaultsnapshot.support.backup.FunctionSetup;
+import vaultsnapshot.support.backup.LoggedInvocation;
 import vaultsnapshot.support.backup.PreparedCluster;
 import vaultsnapshot.support.backup.RunningFunction;
 import vaultsnapshot.support.iam.GuardedAws;

@@ -29,12 +29,7 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
     implements ClusterConnection {
 
   static DirectConnection to(LocalCluster cluster, Path folder) {
-    Map<String, String> variables =
-        Map.of(
-            "VAULT_ADDR",
-            cluster.vaultAddress(),
-            "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    Map<String, String> variables = cluster.variables();
     VaultClient client =
         new VaultClient(
             VaultVariables.settings(new Environment(variables, new Problems())),

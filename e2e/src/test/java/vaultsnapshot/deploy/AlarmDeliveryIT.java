@@ -83,7 +83,7 @@ final class AlarmDeliveryIT {
   }
 
   private String run(String command, int exitCode) {
-    return StatusIT.output(cli.run(command + " --cluster " + STACK.name), exitCode);
+    return cli.run(command + " --cluster " + STACK.name).assertExitCode(exitCode).out();
   }
 
   @Test
@@ -110,7 +110,7 @@ final class AlarmDeliveryIT {
           .subscriptions()
           .forEach(each -> SNS.unsubscribe(it -> it.subscriptionArn(each.subscriptionArn())));
       for (String command : List.of("status", "check")) {
-        assertThat(StatusIT.output(cli.run(command + " --cluster " + withoutEmail.name), 1))
+        assertThat(cli.run(command + " --cluster " + withoutEmail.name).assertExitCode(1).out())
             .containsOnlyOnce("No one receives alerts");
       }
     }
@@ -169,7 +169,7 @@ final class AlarmDeliveryIT {
       assertThat(limited.run("status --json --cluster " + STACK.name).out())
           .contains("\"healthy\": true")
           .contains(missing);
-      String check = StatusIT.output(limited.run("check --cluster " + STACK.name), 0);
+      String check = limited.run("check --cluster " + STACK.name).assertExitCode(0).out();
       assertThat(missing).allSatisfy(action -> assertThat(check).containsOnlyOnce(action));
       assertThat(check).doesNotContain("No problems found");
     }
@@ -182,7 +182,7 @@ final class AlarmDeliveryIT {
     statements.addAll(StatusIT.policyOfPage("docs/reference/iam.md", "`status`", STACK).identity());
     try (GuardedCommands user = StatusIT.commands(new Policies(statements, List.of()))) {
       confirm(user, true);
-      assertThat(StatusIT.output(user.run("check --cluster " + STACK.name), 0))
+      assertThat(user.run("check --cluster " + STACK.name).assertExitCode(0).out())
           .contains("No problems found.");
       assertThat(user.guard.refused()).isEmpty();
       assertThat(user.guard.used()).containsAll(added.allowedActions());

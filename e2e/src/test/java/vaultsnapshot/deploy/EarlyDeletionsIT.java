@@ -76,7 +76,7 @@ final class EarlyDeletionsIT {
       cli.variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "production"));
       cli.variables.putAll(variables);
       cli.guard.backdateListings();
-      JsonObject list = Json.object(StatusIT.output(cli.run("list --json"), 0)).orElseThrow();
+      JsonObject list = Json.object(cli.run("list --json").assertExitCode(0).out()).orElseThrow();
       assertThat(list.has("deletedEarly")).isTrue();
       return Json.texts(list, "deletedEarly");
     }

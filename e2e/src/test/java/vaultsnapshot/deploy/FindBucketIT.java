@@ -176,7 +176,7 @@ final class FindBucketIT {
       assertThat(cli.run("verify --cluster " + stack.name).err()).doesNotContain("ENCRYPTION_KEY");
 
       cli.variables.put("ENCRYPTION_KEY", key);
-      assertThat(StatusIT.output(cli.run(snapshot), 0)).contains(stack.name);
+      assertThat(cli.run(snapshot).assertExitCode(0).out()).contains(stack.name);
     }
   }
 
@@ -192,11 +192,11 @@ final class FindBucketIT {
     logIn();
     String setup = "setup --dry-run --cluster-name " + FIRST.name;
 
-    assertThat(StatusIT.output(cli.run(setup), 0)).contains(CommandContext.DRY_RUN);
+    assertThat(cli.run(setup).assertExitCode(0).out()).contains(CommandContext.DRY_RUN);
     try (GuardedCommands denied = new GuardedCommands(Policies.allBut("cloudformation:*"))) {
       denied.variables.putAll(cli.variables);
       denied.samConfig = cli.samConfig;
-      assertThat(StatusIT.output(denied.run(setup), 0)).contains(CommandContext.DRY_RUN);
+      assertThat(denied.run(setup).assertExitCode(0).out()).contains(CommandContext.DRY_RUN);
       assertThat(denied.guard.refused()).isNotEmpty();
     }
   }
@@ -404,7 +404,7 @@ final class FindBucketIT {
   void restoreWritesIntoTheBucketOnlyWithTheOption() throws IOException {
     logIn();
     SampleData.create(CLUSTER.admin());
-    StatusIT.output(cli.run("snapshot --label to-restore --cluster " + FIRST.name), 0);
+    cli.run("snapshot --label to-restore --cluster " + FIRST.name).assertExitCode(0);
 
     assertThat(cli.run("restore newest --dry-run").out())
         .contains("a file in the working directory");
@@ -416,9 +416,7 @@ final class FindBucketIT {
   /** Only the first stack gets the cluster's snapshots, so the second one's newest stays. */
   private void logIn() throws IOException {
     configure(FIRST.name);
-    cli.variables.put("VAULT_ADDR", CLUSTER.vaultAddress());
-    cli.variables.put("VAULT_TOKEN", CLUSTER.keys().rootToken());
-    cli.variables.put("VAULT_CACERT", CLUSTER.ca().writePem(folder.resolve("ca.pem")).toString());
+    cli.variables.putAll(CLUSTER.variables());
   }
 
   @Test

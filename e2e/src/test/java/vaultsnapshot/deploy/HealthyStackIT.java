@@ -1,7 +1,6 @@
 package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.deploy.StatusIT.output;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -40,12 +39,12 @@ final class HealthyStackIT {
   }
 
   private String check(int exitCode) {
-    return output(cli.run("check --cluster " + STACK.name), exitCode);
+    return cli.run("check --cluster " + STACK.name).assertExitCode(exitCode).out();
   }
 
   @Test
   void statusIsOneLine() {
-    assertThat(output(cli.run("status"), 0).lines())
+    assertThat(cli.run("status").assertExitCode(0).out().lines())
         .hasSize(2)
         .last()
         .asString()
@@ -56,7 +55,7 @@ final class HealthyStackIT {
 
   @Test
   void statusAsJsonHasNoProblems() {
-    JsonObject json = Json.object(output(cli.run("status --json"), 0)).orElseThrow();
+    JsonObject json = Json.object(cli.run("status --json").assertExitCode(0).out()).orElseThrow();
 
     assertThat(Json.objects(json, "clusters").getFirst().toString())
         .contains(
@@ -65,7 +64,7 @@ final class HealthyStackIT {
 
   @Test
   void checkAsJsonHasPassed() {
-    String json = output(cli.run("check --json --cluster " + STACK.name), 0);
+    String json = cli.run("check --json --cluster " + STACK.name).assertExitCode(0).out();
 
     assertThat(Json.object(json).orElseThrow().toString())
         .startsWith("{\"passed\":true,\"checks\":[{\"check\":")
@@ -88,7 +87,7 @@ final class HealthyStackIT {
   void wrongClockOnlyCausesOneWarning() {
     cli.later = Duration.ofMinutes(-10);
     Result status = cli.run("status --json");
-    assertThat(Json.object(output(status, 0))).isPresent();
+    assertThat(Json.object(status.assertExitCode(0).out())).isPresent();
     assertThat(status.err()).containsOnlyOnce("The clocks differ");
   }
 
@@ -99,7 +98,7 @@ final class HealthyStackIT {
           FakeVault.json(
               200,
               "{\"passed\": true, \"checks\": [{\"check\": \"crypto\", \"result\": \"note\"}]}"));
-      assertThat(output(user.run("check --cluster " + STACK.name), 0))
+      assertThat(user.run("check --cluster " + STACK.name).assertExitCode(0).out())
           .containsPattern("note +crypto");
     }
   }
@@ -121,8 +120,8 @@ final class HealthyStackIT {
   void whatCantBeReadIsUnknown(String action) {
     try (GuardedCommands limited =
         StatusIT.commands(Policies.allBut(action, "sns:GetTopicAttributes"))) {
-      assertThat(output(limited.run("status"), 1)).contains("  unknown", action);
-      assertThat(output(limited.run("check --cluster " + STACK.name), 0))
+      assertThat(limited.run("status").assertExitCode(1).out()).contains("  unknown", action);
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(0).out())
           .containsPattern("note: .*" + action)
           .doesNotContain("No problems found");
     }
@@ -167,14 +166,15 @@ final class HealthyStackIT {
   void alarmWithoutAnActionIsUnhealthy() {
     toChange().putAlarm("TooOldAlarm", List.of());
 
-    assertThat(output(cli.run("status"), 1)).contains("TooOldAlarm has no action");
+    assertThat(cli.run("status").assertExitCode(1).out()).contains("TooOldAlarm has no action");
   }
 
   @Test
   void auditThatIsSwitchedOffIsUnhealthy() {
     toChange().events.disableRule(request -> request.name(STACK.physicalId("AuditFunctionAudit")));
 
-    assertThat(output(cli.run("status"), 1)).contains("The audit's schedule is disabled");
+    assertThat(cli.run("status").assertExitCode(1).out())
+        .contains("The audit's schedule is disabled");
   }
 
   @Test

@@ -42,12 +42,8 @@ final class RestoreTestIT {
   void passedTestEndsWithALineForTheAuditor(@TempDir Path folder) throws IOException {
     String key;
     try (LocalCluster cluster = LocalCluster.start(1)) {
-      admin.variables.putAll(
-          Map.of(
-              "VAULT_ADDR", cluster.vaultAddress(),
-              "VAULT_TOKEN", cluster.keys().rootToken(),
-              "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString()));
-      String receipt = StatusIT.output(admin.run("snapshot --json --cluster " + stack.name), 0);
+      admin.variables.putAll(cluster.variables());
+      String receipt = admin.run("snapshot --json --cluster " + stack.name).assertExitCode(0).out();
       key = Json.text(Json.object(receipt).orElseThrow(), "key").orElseThrow();
       job.input = String.join("\n", cluster.keys().unsealKeys());
     }
@@ -61,7 +57,7 @@ final class RestoreTestIT {
 
     Result test = job.run("open --record newest -- true");
 
-    assertThat(StatusIT.output(test, 0)).isEmpty();
+    assertThat(test.assertExitCode(0).out()).isEmpty();
     assertThat(test.err()).doesNotContain("days old");
     assertThat(test.err().lines().toList().getLast())
         .matches(
@@ -101,7 +97,7 @@ final class RestoreTestIT {
         .contains("No snapshot found", "failed. The result was recorded in CloudWatch.");
     assertThat(test.err().lines().toList().getLast())
         .matches("Restore test: .* snapshot=unknown sha256=unknown .* result=failed");
-    assertThat(StatusIT.output(admin.run("status"), 1))
+    assertThat(admin.run("status").assertExitCode(1).out())
         .containsPattern("failed, \\d min ago")
         .contains("The last restore test failed");
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.deploy.StatusIT.output;
 
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +51,7 @@ final class StackBackupIT {
 
     Result result = cli.run("backup");
 
-    assertThat(output(result, ExitCode.FAILED)).isEmpty();
+    assertThat(result.assertExitCode(ExitCode.FAILED).out()).isEmpty();
     assertThat(result.err()).contains("The backup function reported an error: Vault is sealed.");
   }
 
@@ -101,7 +100,7 @@ final class StackBackupIT {
     try (GuardedCommands user = new GuardedCommands(policies)) {
       user.answerInvocations(FakeVault.json(200, TestReceipts.full().toJson()));
 
-      output(user.run("backup --cluster " + STACK.name), 0);
+      user.run("backup --cluster " + STACK.name).assertExitCode(0);
 
       assertThat(user.guard.refused()).isEmpty();
       assertThat(user.guard.used()).isEqualTo(policies.allowedActions());

@@ -1,7 +1,6 @@
 package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.deploy.StatusIT.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -35,11 +34,11 @@ final class StackVersionIT {
   void firstVersionGetsANoteAndStaysHealthy() {
     Result status = cli.run("status --cluster " + FIRST_VERSION.name);
 
-    assertThat(output(status, 0)).containsPattern("VERSION\n.* 0\\.1\\.0\n");
+    assertThat(status.assertExitCode(0).out()).containsPattern("VERSION\n.* 0\\.1\\.0\n");
     assertThat(status.err()).contains("the CLI has version " + Version.NUMBER, UPGRADE);
-    assertThat(output(cli.run("status --json --cluster " + FIRST_VERSION.name), 0))
+    assertThat(cli.run("status --json --cluster " + FIRST_VERSION.name).assertExitCode(0).out())
         .contains("\"version\": \"0.1.0\"");
-    assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
+    assertThat(cli.run("check --cluster " + FIRST_VERSION.name).assertExitCode(0).out())
         .contains(UPGRADE)
         .doesNotContain("early");
   }
@@ -61,7 +60,7 @@ final class StackVersionIT {
                 .lifecycleConfiguration(rules -> rules.rules(monthly)));
 
     try {
-      assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
+      assertThat(cli.run("check --cluster " + FIRST_VERSION.name).assertExitCode(0).out())
           .contains(
               "how snapshots expire, so read \"Early lifecycle rules\" in docs/operate/upgrade.md");
     } finally {
@@ -74,7 +73,7 @@ final class StackVersionIT {
   void unreadableLifecycleRulesAreOnlyANote() {
     try (GuardedCommands limited =
         StatusIT.commands(Policies.allBut("s3:GetLifecycleConfiguration"))) {
-      assertThat(output(limited.run("check --cluster " + FIRST_VERSION.name), 0))
+      assertThat(limited.run("check --cluster " + FIRST_VERSION.name).assertExitCode(0).out())
           .containsPattern("note .*Couldn't check for legacy lifecycle rules");
     }
   }
@@ -84,10 +83,10 @@ final class StackVersionIT {
     try (StandInStack stack = StatusIT.healthy(Map.of())) {
       String status = "status --cluster " + stack.name;
       addAudit(stack, Instant.now().minus(Duration.ofHours(1)), "0.1.5");
-      assertThat(output(cli.run(status), 0)).contains("not reported yet");
+      assertThat(cli.run(status).assertExitCode(0).out()).contains("not reported yet");
 
       addAudit(stack, Instant.now(), "0.1.7");
-      assertThat(output(cli.run(status), 0)).contains("0.1.7");
+      assertThat(cli.run(status).assertExitCode(0).out()).contains("0.1.7");
     }
   }
 
@@ -100,9 +99,9 @@ final class StackVersionIT {
           Json.of("passed", true, "toolVersion", Version.NUMBER, "checks", List.of(passed));
       commands.answerInvocations(FakeVault.json(200, answer.toString()));
 
-      assertThat(output(commands.run("check --cluster " + stack.name), 0))
+      assertThat(commands.run("check --cluster " + stack.name).assertExitCode(0).out())
           .contains(Version.NUMBER, "No problems found.");
-      assertThat(output(commands.run("check --json --cluster " + stack.name), 0))
+      assertThat(commands.run("check --json --cluster " + stack.name).assertExitCode(0).out())
           .contains("\"version\": \"" + Version.NUMBER);
     }
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.deploy.StatusIT.output;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,7 @@ final class StatusHistoryIT {
 
   @Test
   void historyShowsExactlyTheGaps() {
-    String text = output(cli.run("status --since 30d"), 1);
+    String text = cli.run("status --since 30d").assertExitCode(1).out();
 
     assertThat(text)
         .contains(
@@ -69,14 +68,14 @@ final class StatusHistoryIT {
 
   @Test
   void daysAfterTheGapsAreGood() {
-    assertThat(output(cli.run("status --since 10d --json"), 0))
+    assertThat(cli.run("status --since 10d --json").assertExitCode(0).out())
         .contains("\"gaps\": []", "\"backups\": \"good\"");
   }
 
   /** CloudWatch keeps single minutes for only 15 days. */
   @Test
   void statusFindsAnOldRestoreTest() {
-    assertThat(output(cli.run("status"), 1)).containsPattern("passed, 1[56] days ago");
+    assertThat(cli.run("status").assertExitCode(1).out()).containsPattern("passed, 1[56] days ago");
   }
 
   private static String row(String calendar, String title) {

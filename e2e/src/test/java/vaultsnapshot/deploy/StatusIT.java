@@ -67,14 +67,9 @@ final class StatusIT {
     return stack;
   }
 
-  static String output(Result result, int exitCode) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
-    return result.out();
-  }
-
   @Test
   void regionWithoutAStackIsUnhealthy() {
-    assertThat(output(cli.run("status --json"), 1)).contains("\"healthy\": false");
+    assertThat(cli.run("status --json").assertExitCode(1).out()).contains("\"healthy\": false");
   }
 
   @Test
@@ -83,13 +78,14 @@ final class StatusIT {
       String check = "check --cluster " + stack.name;
       stack.fire("TooOldAlarm");
       stack.fire("FailedEventsAlarm");
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains("There is no backup yet. Run: vault-snapshot backup --cluster " + stack.name);
-      assertThat(output(cli.run(check), 0))
+      assertThat(cli.run(check).assertExitCode(0).out())
           .contains("note: There is no backup yet")
           .doesNotContain("No problems found");
       cli.later = Duration.ofHours(4);
-      assertThat(output(cli.run(check), 1)).contains("failed: The bucket has no usable snapshot");
+      assertThat(cli.run(check).assertExitCode(1).out())
+          .contains("failed: The bucket has no usable snapshot");
       LocalAws.shared()
           .s3()
           .putObject(
@@ -98,7 +94,8 @@ final class StatusIT {
                       .bucket(stack.name)
                       .key(new SnapshotName(stack.name, now, Optional.of("by-hand")).key()),
               RequestBody.fromString("snapshot"));
-      assertThat(output(cli.run(check), 1)).contains("failed: No scheduled backup has succeeded");
+      assertThat(cli.run(check).assertExitCode(1).out())
+          .contains("failed: No scheduled backup has succeeded");
     }
   }
 
@@ -106,16 +103,18 @@ final class StatusIT {
   void errorOfAFailedInvocationIsShown() {
     try (StandInStack stack = StandInStack.withLog(Map.of())) {
       stack.fire("TooOldAlarm");
-      assertThat(output(cli.run("status"), 1)).contains("because the stack is new");
+      assertThat(cli.run("status").assertExitCode(1).out()).contains("because the stack is new");
 
       String error = failBackup(stack);
 
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains("The backup function's newest error, at ", "Z: " + error)
           .doesNotContain("because the stack is new", "audit function's");
-      assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains(error);
+      assertThat(cli.run("check --cluster " + stack.name).assertExitCode(0).out()).contains(error);
       cli.later = Duration.ofHours(4);
-      assertThat(output(cli.run("status"), 1)).contains(error).doesNotContain("Check the schedule");
+      assertThat(cli.run("status").assertExitCode(1).out())
+          .contains(error)
+          .doesNotContain("Check the schedule");
       JsonObject json = loggedError("lastBackup");
       assertThat(json.keySet()).containsExactly("time", "message", "newest");
       assertThat(json.get("message").getAsString()).startsWith(error);
@@ -161,11 +160,11 @@ final class StatusIT {
       stack.addLog(audit, now.plus(HOUR), List.of(errorLine("second")));
       stack.addLog(audit, Instant.now(), List.of(errorLine("first")));
 
-      output(cli.run("status"), 0);
+      cli.run("status").assertExitCode(0);
       assertThat(cli.guard.used()).doesNotContain("logs:FilterLogEvents");
 
       cli.later = Duration.ofDays(2);
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .containsPattern("The audit function's newest error, at \\S+: second")
           .doesNotContain("backup function's");
 
@@ -188,7 +187,7 @@ final class StatusIT {
 
       Result status = cli.run("status");
 
-      assertThat(output(status, 1)).contains("newest", "sealed");
+      assertThat(status.assertExitCode(1).out()).contains("newest", "sealed");
       assertThat(status.err()).doesNotContain("Only part of the log group");
     }
   }
@@ -201,7 +200,7 @@ final class StatusIT {
 
       Result status = cli.run("status");
 
-      assertThat(output(status, 1))
+      assertThat(status.assertExitCode(1).out())
           .contains("One of the backup function's errors", "sealed")
           .doesNotContain("newest");
       assertThat(status.err()).containsOnlyOnce("Only part of the log group");
@@ -245,7 +244,7 @@ final class StatusIT {
       stack.fire("TooOldAlarm");
       stack.fire("FailedEventsAlarm");
 
-      assertThat(output(denied.run("check --cluster " + stack.name), 0))
+      assertThat(denied.run("check --cluster " + stack.name).assertExitCode(0).out())
           .contains("FailedEventsAlarm is firing. Do this.", "have this permission")
           .containsOnlyOnce("logs:FilterLogEvents")
           .doesNotContain("because the stack is new");
@@ -281,7 +280,7 @@ final class StatusIT {
             new StandInStack(Map.of("ClusterName", first.name, "ExistingBucketName", first.name))) {
       Result status = cli.run("status");
 
-      output(status, 0);
+      status.assertExitCode(0);
       assertThat(
               status.err().lines().filter(line -> line.contains("shares its CloudWatch metrics")))
           .hasSize(2)
@@ -299,7 +298,7 @@ final class StatusIT {
   }
 
   private JsonObject loggedError(String column) {
-    JsonObject status = Json.object(output(cli.run("status --json"), 1)).orElseThrow();
+    JsonObject status = Json.object(cli.run("status --json").assertExitCode(1).out()).orElseThrow();
     return Json.objects(status, "clusters")
         .getFirst()
         .getAsJsonObject(column)
@@ -311,7 +310,8 @@ final class StatusIT {
     try (StandInStack stack = healthy(Map.of())) {
       stack.addMetric("AuditProblems", Map.of(now.minus(HOUR), 2L));
 
-      assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains("2 problems");
+      assertThat(cli.run("check --cluster " + stack.name).assertExitCode(0).out())
+          .contains("2 problems");
     }
   }
 
@@ -322,7 +322,7 @@ final class StatusIT {
       String key = stack.addSnapshot(now);
       LocalAws.shared().s3().putObject(put -> put.bucket(stack.name).key(key), RequestBody.empty());
 
-      assertThat(output(cli.run("status"), 1)).contains("overdue, 5 h ago");
+      assertThat(cli.run("status").assertExitCode(1).out()).contains("overdue, 5 h ago");
     }
   }
 
@@ -332,9 +332,9 @@ final class StatusIT {
       String check = "check --cluster " + stack.name;
       stack.events.disableRule(request -> request.name(stack.physicalId("SnapshotFunctionBackup")));
       cli.later = Duration.ofHours(4);
-      assertThat(output(cli.run(check), 0)).contains("your own", "Schedule is none");
+      assertThat(cli.run(check).assertExitCode(0).out()).contains("your own", "Schedule is none");
       stack.addSnapshot(now);
-      assertThat(output(cli.run(check), 1)).contains("overdue");
+      assertThat(cli.run(check).assertExitCode(1).out()).contains("overdue");
     }
   }
 
@@ -345,7 +345,7 @@ final class StatusIT {
       stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(Duration.ofHours(6)));
       stack.addSnapshot(now.minus(Duration.ofHours(5)));
       stack.addFailedInvocation("AuditFunctionAudit", now.minus(HOUR));
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains("Check the schedule")
           .doesNotContain("manual");
 
@@ -356,18 +356,20 @@ final class StatusIT {
               .events
               .describeRule(request -> request.name(stack.physicalId("SnapshotFunctionBackup")))
               .arn();
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains(
               "The newer snapshots are manual",
               "aws lambda add-permission --region eu-central-1 --function-name "
                   + StandInStack.FUNCTION,
               "--principal events.amazonaws.com --source-arn " + rule + "\n")
           .doesNotContain("Check the schedule", "need a 'time'");
-      assertThat(output(denied.run("status"), 1))
+      assertThat(denied.run("status").assertExitCode(1).out())
           .contains("overdue, 5 h ago", "Check the schedule");
 
       stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("sealed")));
-      assertThat(output(cli.run("status"), 1)).contains("sealed").doesNotContain("add-permission");
+      assertThat(cli.run("status").assertExitCode(1).out())
+          .contains("sealed")
+          .doesNotContain("add-permission");
     }
   }
 
@@ -377,7 +379,7 @@ final class StatusIT {
       stack.addSnapshot(now.minus(Duration.ofHours(5)));
       stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(HOUR));
       stack.addSnapshot(now, Optional.of("manual"));
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains("overdue, 5 h ago", "The newer snapshots are manual", "need a 'time'")
           .doesNotContain("add-permission");
     }
@@ -387,10 +389,10 @@ final class StatusIT {
   void copyIsReadFromS3IfTheAuditKnowsNothingOfIt() {
     try (StandInStack _ =
         healthy(Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "MaxAgeHours", "26"))) {
-      assertThat(output(cli.run("status"), 1)).contains("  waiting  ");
+      assertThat(cli.run("status").assertExitCode(1).out()).contains("  waiting  ");
       cli.later = Duration.ofHours(7);
       cli.guard.reportReplication("COMPLETED");
-      assertThat(output(cli.run("status"), 0)).contains("  ok  ");
+      assertThat(cli.run("status").assertExitCode(0).out()).contains("  ok  ");
     }
   }
 
@@ -405,7 +407,7 @@ final class StatusIT {
       Policies policies = policyOfPage("docs/reference/iam.md", "`status`", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {
         Result status = reader.run("status");
-        assertThat(output(status, 1))
+        assertThat(status.assertExitCode(1).out())
             .contains("The backup audit found a problem: bucket: ", "  ok  ")
             .doesNotContain("unknown");
         assertThat(status.err()).containsOnlyOnce("stay listed until");
@@ -448,21 +450,22 @@ final class StatusIT {
     try (StandInStack stack = healthy(Map.of())) {
       stack.addMetric("RestoreTestFailed", Map.of(now.minus(Duration.ofDays(3)), 0L));
 
-      assertThat(output(cli.run("status"), 0)).contains("passed, 3 days ago");
+      assertThat(cli.run("status").assertExitCode(0).out()).contains("passed, 3 days ago");
     }
   }
 
   @Test
   void restoreTestDaysDemandARecentTest() {
     try (StandInStack stack = healthy(Map.of("RestoreTestDays", "2"))) {
-      assertThat(output(cli.run("status"), 1)).contains("no restore test was recorded");
+      assertThat(cli.run("status").assertExitCode(1).out())
+          .contains("no restore test was recorded");
 
       stack.addMetric("RestoreTestFailed", Map.of(now.minus(Duration.ofDays(3)), 0L));
-      assertThat(output(cli.run("status"), 1))
+      assertThat(cli.run("status").assertExitCode(1).out())
           .contains("overdue, 3 days ago", "older than RestoreTestDays (2)");
 
       stack.addMetric("RestoreTestFailed", Map.of(now.minus(Duration.ofHours(47)), 0L));
-      assertThat(output(cli.run("status"), 0)).contains("passed, 47 h ago");
+      assertThat(cli.run("status").assertExitCode(0).out()).contains("passed, 47 h ago");
     }
   }
 }

@@ -139,15 +139,12 @@ final class SecretsIT {
     try (LocalCluster openBao = LocalCluster.start(1)) {
       generated.add(openBao.keys().rootToken());
       generated.addAll(openBao.keys().unsealKeys());
-      openBao.ca().writePem(folder.resolve("ca.pem"));
       KvStore store = new BaoSetup(openBao.admin()).kv("app");
       store.write("db", Map.of("password", VALUE));
       FunctionSetup deployment = FunctionSetup.create(new JsonObject());
       Path temporary = Files.createDirectory(folder.resolve("tmp"));
       Map<String, String> variables = new HashMap<>(deployment.environment());
-      variables.put("VAULT_ADDR", openBao.vaultAddress());
-      variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-      variables.put("VAULT_TOKEN", openBao.keys().rootToken());
+      variables.putAll(openBao.variables());
       variables.put("AWS_SECRET_ACCESS_KEY", MARK);
       variables.put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + temporary);
       CommandLineProcess cli = new CommandLineProcess(folder, variables);
@@ -178,13 +175,10 @@ final class SecretsIT {
   @Test
   void secretInTheWrongPlaceIsNotRepeated() {
     try (LocalCluster openBao = LocalCluster.start(1)) {
-      openBao.ca().writePem(folder.resolve("ca.pem"));
       new BaoSetup(openBao.admin()).kv("app").write("db", Map.of("password", VALUE));
       Map<String, String> variables =
           new HashMap<>(FunctionSetup.create(new JsonObject()).environment());
-      variables.put("VAULT_ADDR", openBao.vaultAddress());
-      variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-      variables.put("VAULT_TOKEN", openBao.keys().rootToken());
+      variables.putAll(openBao.variables());
       CommandRunner cli = new CommandRunner(variables);
       assertThat(cli.run("snapshot").exitCode()).isZero();
       List<String> keys = openBao.keys().unsealKeys().subList(0, openBao.keys().threshold());

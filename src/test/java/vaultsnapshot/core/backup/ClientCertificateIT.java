@@ -41,7 +41,8 @@ final class ClientCertificateIT {
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(1, ClientCertificateIT::demandClientCertificate);
+    cluster =
+        LocalCluster.builder().configure(ClientCertificateIT::demandClientCertificate).start();
     BaoSetup setup = new BaoSetup(cluster.admin());
     setup.snapshotPolicy();
     setup.enableAuth("approle", "approle");

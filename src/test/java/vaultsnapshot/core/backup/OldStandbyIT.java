@@ -18,7 +18,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 final class OldStandbyIT {
   @Test
   void backupFindsTheLeader(@TempDir Path folder) throws Exception {
-    try (LocalCluster cluster = LocalCluster.startOld(2);
+    try (LocalCluster cluster = LocalCluster.builder().oldestVersion().nodes(2).start();
         BackupFixture function = new BackupFixture(1, folder)) {
       BaoSetup setup = new BaoSetup(cluster.admin());
       setup.snapshotPolicy();

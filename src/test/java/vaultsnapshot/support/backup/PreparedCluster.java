@@ -37,12 +37,13 @@ public final class PreparedCluster implements AutoCloseable {
 
   /** Starts a cluster of your own. */
   public static PreparedCluster start(int nodes) {
-    return new PreparedCluster(LocalCluster.startWithAutopilot(Product.chosen(), nodes));
+    return new PreparedCluster(LocalCluster.builder().nodes(nodes).withAutopilot().start());
   }
 
   /** Starts a HashiCorp Vault of your own that unseals with this KMS key. */
   public static PreparedCluster startWithKms(String key) {
-    return new PreparedCluster(LocalCluster.start(Product.VAULT, 1, key));
+    return new PreparedCluster(
+        LocalCluster.builder().product(Product.VAULT).autoUnseal(key).start());
   }
 
   public LocalCluster openBao() {

@@ -81,7 +81,7 @@ final class BrokenConnectionIT {
   }
 
   private void assertUploadIsReportedTruly(Result result, Moment moment) {
-    String output = OperatedCluster.output(result, ExitCode.FAILED);
+    String output = result.assertExitCode(ExitCode.FAILED).output();
     if (moment == Moment.AFTER) {
       awaitSecret(vault);
       assertThat(output).doesNotContain(UNCHANGED, "nothing was restored");
@@ -116,7 +116,7 @@ final class BrokenConnectionIT {
 
     Result result = run("recover", name + "/", "--whole", "--snapshot", snapshot, "--yes");
 
-    assertThat(OperatedCluster.output(result, 0)).contains("has ended");
+    assertThat(result.assertExitCode(0).output()).contains("has ended");
     assertThat(vault.has("sys/quotas/rate-limit?list=true")).isFalse();
     assertThat(vault.has(secret)).isTrue();
   }
@@ -173,13 +173,13 @@ final class BrokenConnectionIT {
   @Test
   void uploadThatOutlastsTheWriteTimeoutIsNotCalledUnchanged() {
     LocalCluster cluster =
-        LocalCluster.start(
-            1,
-            node ->
+        LocalCluster.builder()
+            .configure(node ->
                 Json.objects(node, "listener")
                     .getFirst()
                     .getAsJsonObject("tcp")
-                    .addProperty("http_write_timeout", "4s"));
+                    .addProperty("http_write_timeout", "4s"))
+            .start();
     try (OperatedCluster hasty = new OperatedCluster(cluster);
         Relay link = Relay.to(cluster.leader().address())) {
       String snapshot = snapshotBeforeDeleting(hasty, secret);
@@ -191,7 +191,7 @@ final class BrokenConnectionIT {
       Result result = run(hasty, cli, "restore", snapshot, "--no-backup");
 
       awaitSecret(hasty);
-      assertThat(OperatedCluster.output(result, ExitCode.FAILED)).doesNotContain(UNCHANGED);
+      assertThat(result.assertExitCode(ExitCode.FAILED).output()).doesNotContain(UNCHANGED);
       assertThat(lastLine(result)).contains(MAYBE_RESTORED, "http_write_timeout");
     }
   }

@@ -43,16 +43,19 @@ final class DnsNameIT {
       relays.add(relay);
     }
     URI name = URI.create("https://vault.lab:" + port);
-    try (LocalCluster cluster = LocalCluster.startAdvertising(name, IP_ADDRESSES.size())) {
+    try (LocalCluster cluster =
+        LocalCluster.builder().nodes(IP_ADDRESSES.size()).advertising(name).start()) {
       CommandLineProcess cli =
           new CommandLineProcess(
               folder,
-              Map.of(
-                  "JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts,
-                  "VAULT_ADDR", name.toString(),
-                  "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-                  "VAULT_TLS_SERVER_NAME", "localhost",
-                  "VAULT_TOKEN", cluster.keys().rootToken()));
+              cluster.variables(
+                  Map.of(
+                      "JAVA_TOOL_OPTIONS",
+                      "-Djdk.net.hosts.file=" + hosts,
+                      "VAULT_ADDR",
+                      name.toString(),
+                      "VAULT_TLS_SERVER_NAME",
+                      "localhost")));
       List<LocalNode> leaderLast = new ArrayList<>(cluster.standbys());
       leaderLast.add(cluster.leader());
       for (int i = 0; i < relays.size(); i++) {

@@ -73,7 +73,7 @@ final class GatewayIT {
   static void start() {
     // Without nginx, this skips the tests before the cluster starts.
     InstalledTools.nginx();
-    cluster = LocalCluster.startAdvertising(GATEWAY.address(""), 2);
+    cluster = LocalCluster.builder().nodes(2).advertising(GATEWAY.address("")).start();
     GATEWAY.start(cluster);
     admin = cluster.admin();
     BaoSetup setup = new BaoSetup(admin);
@@ -85,10 +85,9 @@ final class GatewayIT {
 
   @BeforeEach
   void setVariables() {
+    variables.putAll(cluster.variables());
     variables.put("VAULT_ADDR", GATEWAY.address("/vault/").toString());
     variables.put("VAULT_HEADERS", HEADERS);
-    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
   }
 
   @AfterEach

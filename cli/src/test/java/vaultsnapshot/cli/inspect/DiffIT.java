@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,56 +45,60 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 
 /**
- * Compares the snapshots of a cluster with one of everything. It works until 13:00, gets a random
- * half of all damages until 14:00, and the others until 15:00. To try another order, set the system
- * property {@code seed}.
+ * Runs {@code diff} on four snapshots of a cluster that has one of everything. Each is a file, such
+ * as {@code 13.snap}, and an object in the bucket, dated 2025-12-24 at that hour.
+ *
+ * <pre>
+ * 12:00  the intact cluster
+ * 13:00  after ordinary work, such as logins, which is no change
+ * 14:00  after a random half of {@link Incident}'s damages, and more ordinary work
+ * 15:00  after the other damages, and more ordinary work
+ * </pre>
+ *
+ * <p>{@code -Dseed} selects another half. Only the nested class changes the cluster.
  */
 @Tag("both-products")
 final class DiffIT {
-
   private static final String BUCKET = "diff";
 
   @TempDir private static Path folder;
   private static PostgresServer database;
   private static LocalCluster cluster;
   private static BaoApi admin;
+
+  /** The unseal keys of the four snapshots. */
   private static List<String> keys;
-  private static List<String> firstHalf;
-  private static List<String> secondHalf;
 
-  /** One test rekeys the cluster. The stored snapshots still need the first keys. */
-  private static List<String> currentKeys;
+  /** The lines that {@code diff} must print between 13:00 and 14:00. */
+  private static List<String> damagesUntil14;
 
-  private static Result comparisonWithCluster;
-  private static int objectsAfterComparison;
+  /** The lines that {@code diff} must print between 14:00 and 15:00. */
+  private static List<String> damagesUntil15;
 
   @BeforeAll
-  static void damage() {
+  static void takeFourSnapshots() {
     database = PostgresServer.start();
     cluster =
-        LocalCluster.start(
-            1, configuration -> configuration.addProperty("raw_storage_endpoint", true));
+        LocalCluster.builder()
+            .configure(node -> node.addProperty("raw_storage_endpoint", true))
+            .start();
     admin = cluster.admin();
     keys = cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
-    cluster.ca().writePem(folder.resolve("ca.pem"));
     LocalAws.shared().createBucket(BUCKET);
     Everything.create(admin, database);
     Incident incident = Incident.prepare(admin);
-    store("12");
-    incident.ordinaryWork();
-    store("13");
-    firstHalf = incident.damage(incident.remaining() / 2);
-    incident.ordinaryWork();
-    store("14");
-    secondHalf = incident.damage(incident.remaining());
-    incident.ordinaryWork();
-    store("15");
+    takeSnapshotAt("12");
 
-    // Some tests change the cluster and the bucket.
-    currentKeys = keys;
-    comparisonWithCluster = diff("13.snap");
-    objectsAfterComparison =
-        LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount();
+    incident.ordinaryWork();
+    takeSnapshotAt("13");
+
+    damagesUntil14 = incident.damage(incident.remaining() / 2);
+    incident.ordinaryWork();
+    takeSnapshotAt("14");
+
+    damagesUntil15 = incident.damage(incident.remaining());
+    incident.ordinaryWork();
+    takeSnapshotAt("15");
   }
 
   @AfterAll
@@ -118,8 +122,9 @@ final class DiffIT {
   @Test
   void eachDamageIsNamedAndNothingElse() {
     assertThat(lines(diff("2025-12-24T13:00Z", "2025-12-24T14:00Z")))
-        .containsExactlyInAnyOrderElementsOf(firstHalf);
-    assertThat(lines(diff("14.snap", "newest"))).containsExactlyInAnyOrderElementsOf(secondHalf);
+        .containsExactlyInAnyOrderElementsOf(damagesUntil14);
+    assertThat(lines(diff("14.snap", "newest")))
+        .containsExactlyInAnyOrderElementsOf(damagesUntil15);
   }
 
   /** The jar has only a part of the library that decompresses groups. */
@@ -134,8 +139,12 @@ final class DiffIT {
 
   @Test
   void runningClusterIsComparedAndNothingIsStored() {
-    assertThat(lines(comparisonWithCluster)).containsExactlyInAnyOrderElementsOf(allDamages());
-    assertThat(objectsAfterComparison).isEqualTo(4);
+    int objectsBefore = objectsInBucket();
+
+    Result result = diff("13.snap");
+
+    assertThat(lines(result)).containsExactlyInAnyOrderElementsOf(allDamages());
+    assertThat(objectsInBucket()).isEqualTo(objectsBefore);
   }
 
   @Test
@@ -220,8 +229,8 @@ final class DiffIT {
         .containsExactly(
             "FROM UNTIL ADDED CHANGED DELETED",
             "2025-12-24T12:00:00Z 2025-12-24T13:00:00Z 0 0 0",
-            row("14", firstHalf),
-            row("15", secondHalf));
+            row("14", damagesUntil14),
+            row("15", damagesUntil15));
     assertThat(result.err())
         .startsWith("Downloading 4 snapshots (")
         .contains("snapshot 4 of 4", "add --path PATH or --json", "any row's FROM and UNTIL");
@@ -233,7 +242,7 @@ final class DiffIT {
     String line = "~ kv2/victim/new version 1 -> 2";
     assertThat(lines(diff("--since", "2025-12-24T14:00Z", "--path", "kv2/victim/new")))
         .hasSize(3)
-        .contains(row(firstHalf.contains(line) ? "14" : "15", List.of(line)) + " " + line);
+        .contains(row(damagesUntil14.contains(line) ? "14" : "15", List.of(line)) + " " + line);
   }
 
   @Test
@@ -242,7 +251,7 @@ final class DiffIT {
     JsonObject json = Json.object(diff("--since", "2025-12-24T15:00Z", "--json").out()).get();
     assertThat(Json.objects(json, "intervals"))
         .singleElement()
-        .satisfies(one -> assertThat(Json.objects(one, "changes")).hasSameSizeAs(secondHalf));
+        .satisfies(one -> assertThat(Json.objects(one, "changes")).hasSameSizeAs(damagesUntil15));
   }
 
   @Test
@@ -260,70 +269,90 @@ final class DiffIT {
     assertThat(lines(result)).hasSize(2).contains(row(13, "15", allDamages()));
   }
 
-  /** No request of the API leaves such a state. */
-  @Test
-  void recordsThatVanishAloneAreShown() {
-    admin.snapshot(folder.resolve("intact.snap"));
-    String kv = "sys/raw/logical/" + uuid("upgraded") + "/";
-    kv += admin.list(kv).getFirst();
-    String version = kv + "versions/" + admin.list(kv + "versions/").getFirst();
-    admin.delete(version + admin.list(version).getFirst());
-    admin.delete(kv + "salt");
-    admin.delete("sys/raw/logical/" + uuid("transit") + "/archive/hmac");
-    admin.put("sys/raw/logical/" + uuid("pki") + "/role/odd", Json.of("value", Incident.CANARY));
-    admin.put("sys/raw/logical/no-engine/a", Json.of("value", Incident.CANARY));
-    admin.put("sys/raw/core/news", Json.of("value", Incident.CANARY));
+  /** JUnit runs these after the other tests. Each takes its own snapshot to compare with. */
+  @Nested
+  final class ChangingTheCluster {
+    /** One test rekeys the cluster, and the others may run before or after it. */
+    private static List<String> currentKeys;
 
-    Result result = diffWithCluster("intact.snap");
+    @BeforeAll
+    static void startWithTheFirstKeys() {
+      currentKeys = keys;
+    }
 
-    assertThat(lines(result).stream().map(line -> line.replaceAll("/[-0-9a-f/]{36,}", "/*/")))
-        .containsExactly(
-            "+ pki/role/odd record in the storage",
-            "+ sys/raw/logical/no-engine/a record in the storage",
-            "~ transit/keys/hmac archive",
-            "- upgraded/*/salt record in the storage",
-            "- upgraded/*/versions/*/ record in the storage");
-    assertThat(result.err()).contains("changed by Vault's own housekeeping: core/news\n");
-  }
+    /** No request of the API leaves such a state. */
+    @Test
+    void recordsThatVanishAloneAreShown() {
+      admin.snapshot(folder.resolve("intact.snap"));
+      String kv = "sys/raw/logical/" + uuid("upgraded") + "/";
+      kv += admin.list(kv).getFirst();
+      String version = kv + "versions/" + admin.list(kv + "versions/").getFirst();
+      admin.delete(version + admin.list(version).getFirst());
+      admin.delete(kv + "salt");
+      admin.delete("sys/raw/logical/" + uuid("transit") + "/archive/hmac");
+      admin.put("sys/raw/logical/" + uuid("pki") + "/role/odd", Json.of("value", Incident.CANARY));
+      admin.put("sys/raw/logical/no-engine/a", Json.of("value", Incident.CANARY));
+      admin.put("sys/raw/core/news", Json.of("value", Incident.CANARY));
 
-  @Test
-  void rotationIsANote() {
-    admin.snapshot(folder.resolve("before-rotation.snap"));
-    admin.post("sys/rotate");
+      Result result = diffWithCluster("intact.snap");
 
-    Result rotated = diffWithCluster("before-rotation.snap");
+      assertThat(lines(result).stream().map(line -> line.replaceAll("/[-0-9a-f/]{36,}", "/*/")))
+          .containsExactly(
+              "+ pki/role/odd record in the storage",
+              "+ sys/raw/logical/no-engine/a record in the storage",
+              "~ transit/keys/hmac archive",
+              "- upgraded/*/salt record in the storage",
+              "- upgraded/*/versions/*/ record in the storage");
+      assertThat(result.err()).contains("changed by Vault's own housekeeping: core/news\n");
+    }
 
-    assertThat(rotated.out()).isEmpty();
-    assertThat(rotated.err())
-        .contains("key was rotated")
-        .doesNotContain("rekeyed", "Vault's own housekeeping");
-  }
+    @Test
+    void rotationIsANote() {
+      admin.snapshot(folder.resolve("before-rotation.snap"));
+      admin.post("sys/rotate");
 
-  @Test
-  void rekeyIsANoteAndNeedsOnlyTheNewKeys() {
-    admin.snapshot(folder.resolve("old-keys.snap"));
-    admin.post("sys/rotate");
-    currentKeys = rekey();
-    admin.snapshot(folder.resolve("new-keys.snap"));
-    for (Result result :
-        List.of(
-            run(Map.of(), currentKeys, "old-keys.snap"),
-            run(Map.of(), currentKeys, "old-keys.snap", "new-keys.snap"))) {
-      assertThat(result.exitCode()).as(result.err()).isZero();
-      assertThat(result.out()).isEmpty();
-      assertThat(result.err()).contains("was rekeyed", "key was rotated");
+      Result rotated = diffWithCluster("before-rotation.snap");
+
+      assertThat(rotated.out()).isEmpty();
+      assertThat(rotated.err())
+          .contains("key was rotated")
+          .doesNotContain("rekeyed", "Vault's own housekeeping");
+    }
+
+    @Test
+    void rekeyIsANoteAndNeedsOnlyTheNewKeys() {
+      admin.snapshot(folder.resolve("old-keys.snap"));
+      admin.post("sys/rotate");
+      currentKeys = rekey();
+      admin.snapshot(folder.resolve("new-keys.snap"));
+      for (Result result :
+          List.of(
+              run(Map.of(), currentKeys, "old-keys.snap"),
+              run(Map.of(), currentKeys, "old-keys.snap", "new-keys.snap"))) {
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("was rekeyed", "key was rotated");
+      }
+    }
+
+    private static List<String> rekey() {
+      String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
+      JsonObject answer =
+          content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
+      for (String key : currentKeys) {
+        answer =
+            content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
+      }
+      return Json.texts(answer, "keys_base64");
+    }
+
+    private static Result diffWithCluster(String snapshot) {
+      return run(Map.of(), currentKeys, snapshot).assertExitCode(0);
     }
   }
 
-  private static List<String> rekey() {
-    String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
-    JsonObject answer =
-        content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
-    for (String key : currentKeys) {
-      answer =
-          content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
-    }
-    return Json.texts(answer, "keys_base64");
+  private static int objectsInBucket() {
+    return LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount();
   }
 
   private static JsonObject content(BaoAnswer answer) {
@@ -366,7 +395,7 @@ final class DiffIT {
     return admin.get("sys/mounts/" + engine).data().get("uuid").getAsString();
   }
 
-  private static void store(String hour) {
+  private static void takeSnapshotAt(String hour) {
     put("prod", hour, RequestBody.fromFile(admin.snapshot(folder.resolve(hour + ".snap"))));
   }
 
@@ -376,7 +405,7 @@ final class DiffIT {
   }
 
   private static List<String> allDamages() {
-    return Stream.concat(firstHalf.stream(), secondHalf.stream()).toList();
+    return Stream.concat(damagesUntil14.stream(), damagesUntil15.stream()).toList();
   }
 
   private static String row(String hour, List<String> lines) {
@@ -405,24 +434,13 @@ final class DiffIT {
         .toList();
   }
 
-  private static Result diffWithCluster(String snapshot) {
-    Result result = run(Map.of(), currentKeys, snapshot);
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    return result;
-  }
-
-  /** Standard input has the keys only once. */
+  /** Runs a diff that must succeed. Standard input has the keys only once. */
   private static Result diff(String... arguments) {
-    Result result = run(Map.of(), keys, arguments);
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    return result;
+    return run(Map.of(), keys, arguments).assertExitCode(0);
   }
 
   private static Result run(Map<String, String> more, List<String> input, String... arguments) {
-    Map<String, String> variables = new HashMap<>();
-    variables.put("VAULT_ADDR", cluster.vaultAddress());
-    variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    Map<String, String> variables = cluster.variables();
     variables.put("SNAPSHOT_BUCKET", BUCKET);
     variables.put("CLUSTER_NAME", "prod");
     variables.putAll(more);

@@ -69,8 +69,9 @@ final class OpenIT {
   static void open() throws IOException {
     OTHER_SYSTEMS.start(OpenIT::answer);
     original =
-        LocalCluster.start(
-            1, settings -> settings.addProperty("unsafe_allow_api_audit_creation", true));
+        LocalCluster.builder()
+            .configure(settings -> settings.addProperty("unsafe_allow_api_audit_creation", true))
+            .start();
     data = SampleData.create(original.admin());
     writeVersions(original.admin());
     String bucket = "open-" + UUID.randomUUID();

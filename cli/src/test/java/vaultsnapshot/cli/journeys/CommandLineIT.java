@@ -59,7 +59,6 @@ final class CommandLineIT {
     openBao = LocalCluster.start(1);
     bucket = "cli-" + UUID.randomUUID();
     LocalAws.shared().createBucket(bucket);
-    openBao.ca().writePem(folder.resolve("ca.pem"));
   }
 
   @AfterAll
@@ -243,11 +242,7 @@ final class CommandLineIT {
 
   /** Returns the commands for the cluster, with a folder that only one test uses. */
   private static CommandRunner cli(String clusterName) {
-    Map<String, String> environment = new HashMap<>(environment(clusterName));
-    environment.put("VAULT_ADDR", openBao.vaultAddress());
-    environment.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-    environment.put("VAULT_TOKEN", openBao.keys().rootToken());
-    return new CommandRunner(environment);
+    return new CommandRunner(openBao.variables(environment(clusterName)));
   }
 
   /** Takes a snapshot, and returns its key. */

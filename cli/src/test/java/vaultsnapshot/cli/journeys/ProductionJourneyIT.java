@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.commands.CommandLineProcess;
-import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.SlowLink;
@@ -119,7 +118,7 @@ final class ProductionJourneyIT {
                 "--config-file=" + config);
     setup.process().getOutputStream().close();
 
-    assertThat(output(0, setup.await())).contains("Assuming no");
+    assertThat(setup.await().assertExitCode(0).output()).contains("Assuming no");
     String address = variables.get("VAULT_ADDR");
     assertThat(config).content().contains("\"VaultAddr=" + address + "\"");
     function =
@@ -223,14 +222,9 @@ final class ProductionJourneyIT {
   }
 
   private String run(int exitCode, String... arguments) {
-    return output(
-        exitCode, new CommandRunner(variables).answer(production.unsealKeys(), arguments));
-  }
-
-  private static String output(int exitCode, Result result) {
-    String output = result.out() + result.err();
-
-    assertThat(result.exitCode()).as(output).isEqualTo(exitCode);
-    return output;
+    return new CommandRunner(variables)
+        .answer(production.unsealKeys(), arguments)
+        .assertExitCode(exitCode)
+        .output();
   }
 }

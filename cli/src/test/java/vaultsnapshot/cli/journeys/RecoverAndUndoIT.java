@@ -72,13 +72,8 @@ final class RecoverAndUndoIT {
 
   /** Uses a process, because a pause writes its backup to the working directory. */
   private void run(String... arguments) {
-    Map<String, String> variables =
-        Map.of(
-            "VAULT_ADDR", cluster.vaultAddress(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken());
     CommandLineProcess.Result result =
-        new CommandLineProcess(folder, variables)
+        new CommandLineProcess(folder, cluster.variables())
             .answer(cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()), arguments);
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
   }

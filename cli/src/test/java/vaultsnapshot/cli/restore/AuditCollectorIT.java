@@ -29,8 +29,8 @@ final class AuditCollectorIT {
 
   @BeforeAll
   static void moveWithoutTheCollector(@TempDir Path folder) throws IOException {
-    try (LocalCluster original = LocalCluster.start(Product.VAULT, 1);
-        LocalCluster target = LocalCluster.start(Product.VAULT, 1)) {
+    try (LocalCluster original = LocalCluster.builder().product(Product.VAULT).start();
+        LocalCluster target = LocalCluster.builder().product(Product.VAULT).start()) {
       Operator former = new Operator(original, folder);
       String snapshot;
       try (ServerSocket collector = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -167,8 +167,10 @@ final class DeclarationsIT {
   }
 
   private LocalCluster start() {
-    return LocalCluster.start(
-        Product.OPENBAO, 1, node -> node.asMap().putAll(declared.deepCopy().asMap()));
+    return LocalCluster.builder()
+        .product(Product.OPENBAO)
+        .configure(node -> node.asMap().putAll(declared.deepCopy().asMap()))
+        .start();
   }
 
   private static void restart(LocalCluster cluster) {

@@ -10,12 +10,14 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** The old Vault is reinstalled on upgraded data, so its backups record the newer version. */
 @Tag("vault")
 final class DowngradedServerIT {
   @AutoClose
-  private final OperatedCluster vault = new OperatedCluster(LocalCluster.startOldVault(_ -> {}));
+  private final OperatedCluster vault =
+      new OperatedCluster(LocalCluster.builder().product(Product.VAULT).oldestVersion().start());
 
   private final LocalNode node = vault.cluster().leader();
 
@@ -45,7 +47,9 @@ final class DowngradedServerIT {
 
   private String plan(String snapshot) {
     TestCommandLine cli = new TestCommandLine(vault.variables());
-    return OperatedCluster.output(
-        vault.run(cli, List.of(), "restore", snapshot, "--decrypt", "--dry-run"), 0);
+    return vault
+        .run(cli, List.of(), "restore", snapshot, "--decrypt", "--dry-run")
+        .assertExitCode(0)
+        .output();
   }
 }

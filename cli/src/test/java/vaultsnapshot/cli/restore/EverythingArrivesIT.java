@@ -143,16 +143,16 @@ final class EverythingArrivesIT {
     JsonElement audit =
         JsonParser.parseString(
             "[{'type':'file','path':'file','options':{'file_path':'%s'}}]".formatted(auditFile));
-    return LocalCluster.start(
-        product,
-        1,
-        node -> {
+    return LocalCluster.builder()
+        .product(product)
+        .autoUnseal(sealKeys)
+        .configure(node -> {
           node.addProperty("plugin_directory", plugins);
           if (product == OPENBAO) {
             node.add("audit", audit);
           }
-        },
-        sealKeys);
+        })
+        .start();
   }
 
   static Stream<Arguments> directions() {
@@ -455,7 +455,7 @@ final class EverythingArrivesIT {
 
   private static NewVault tryNewVault() {
     String snapshot = ORIGINALS.get(OPENBAO).snapshot();
-    try (LocalCluster target = LocalCluster.start(VAULT, 1)) {
+    try (LocalCluster target = LocalCluster.builder().product(VAULT).start()) {
       CommandRunner root = new CommandRunner(variables(target, target.keys().rootToken()));
       Result dataOfVault = root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster");
       Result dataOfOpenBao = root.run("restore", snapshot, "--new-cluster");
@@ -523,13 +523,7 @@ final class EverythingArrivesIT {
   }
 
   private static Map<String, String> variables(LocalCluster cluster, String token) {
-    return Map.of(
-        "VAULT_ADDR",
-        cluster.vaultAddress(),
-        "VAULT_CACERT",
-        cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-        "VAULT_TOKEN",
-        token);
+    return cluster.variables(Map.of("VAULT_TOKEN", token));
   }
 
   private static JsonObject json(String text) {

@@ -104,7 +104,7 @@ final class ForgedCopyIT {
 
   @BeforeAll
   static void startUnsealer() {
-    unsealer = LocalCluster.start(Product.OPENBAO, 1);
+    unsealer = LocalCluster.builder().product(Product.OPENBAO).start();
     unsealer.admin().post("sys/mounts/transit", Json.of("type", "transit"));
   }
 
@@ -383,9 +383,13 @@ final class ForgedCopyIT {
     LocalCluster server =
         switch (seal) {
           case SHAMIR -> LocalCluster.start(1);
-          case STATIC -> LocalCluster.start(Product.OPENBAO, 1, name);
-          case KMS -> LocalCluster.start(Product.VAULT, 1, name);
-          case TRANSIT -> LocalCluster.start(1, node -> node.add("seal", transitSeal(name)), name);
+          case STATIC -> LocalCluster.builder().product(Product.OPENBAO).autoUnseal(name).start();
+          case KMS -> LocalCluster.builder().product(Product.VAULT).autoUnseal(name).start();
+          case TRANSIT ->
+              LocalCluster.builder()
+                  .autoUnseal(name)
+                  .configure(node -> node.add("seal", transitSeal(name)))
+                  .start();
         };
     List<String> keys =
         switch (seal) {

@@ -32,7 +32,7 @@ final class KmsRestoreIT {
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(Product.VAULT, 1, "own-key");
+    cluster = LocalCluster.builder().product(Product.VAULT).autoUnseal("own-key").start();
     operator = new Operator(cluster, folder);
     new BaoSetup(cluster.admin()).kv("app").write("db", Map.of("password", "old"));
     snapshot = operator.snapshot("own.snap");

@@ -32,7 +32,9 @@ final class MissingPluginIT {
   static void loseTheEngine(@TempDir Path folder) throws Exception {
     String plugins = IdlePlugin.install(folder);
     try (LocalCluster cluster =
-        LocalCluster.start(1, node -> node.addProperty("plugin_directory", plugins))) {
+        LocalCluster.builder()
+            .configure(node -> node.addProperty("plugin_directory", plugins))
+            .start()) {
       BaoApi admin = cluster.admin();
       IdlePlugin.register(admin, "secret", VERSION);
       new BaoSetup(admin).kv("acme").write("a", Map.of("a", "b"));

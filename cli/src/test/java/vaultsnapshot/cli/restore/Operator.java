@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -34,11 +33,7 @@ record Operator(LocalCluster cluster, Path folder) {
   }
 
   Map<String, String> variables() {
-    return new HashMap<>(
-        Map.of(
-            "VAULT_ADDR", cluster.vaultAddress(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken()));
+    return cluster.variables();
   }
 
   /** Runs a confirmed command in the test's JVM. Its backup goes into the folder. */

@@ -40,8 +40,8 @@ final class RealPluginIT {
     String hash = HexFormat.of().formatHex(Sha256.newDigest().digest(Files.readAllBytes(file)));
     Consumer<JsonObject> withPlugins =
         node -> node.addProperty("plugin_directory", plugins.toString());
-    vault = LocalCluster.start(Product.VAULT, 1, withPlugins);
-    openBao = LocalCluster.start(Product.OPENBAO, 1, withPlugins);
+    vault = LocalCluster.builder().product(Product.VAULT).configure(withPlugins).start();
+    openBao = LocalCluster.builder().product(Product.OPENBAO).configure(withPlugins).start();
     for (LocalCluster cluster : List.of(vault, openBao)) {
       cluster
           .admin()

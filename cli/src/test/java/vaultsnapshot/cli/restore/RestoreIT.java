@@ -63,9 +63,9 @@ final class RestoreIT {
   @BeforeAll
   static void start() throws IOException {
     LocalAws.shared().createBucket(BUCKET);
-    production = LocalCluster.start(3, "staging-key");
+    production = LocalCluster.builder().nodes(3).autoUnseal("staging-key").start();
     new BaoSetup(production.admin()).kv("app").write("db", OLD);
-    staging = LocalCluster.start(1, "staging-key");
+    staging = LocalCluster.builder().autoUnseal("staging-key").start();
     KvStore store = new BaoSetup(staging.admin()).kv("test");
     store.write("db", OLD);
     Result taken = cli(staging, "staging").run("snapshot", "--json");
@@ -158,15 +158,7 @@ final class RestoreIT {
   void sameKeyNeedsNoPermissionToUseIt() throws IOException {
     try (RefusingPort kms = new RefusingPort()) {
       Map<String, String> variables =
-          Map.of(
-              "AWS_ENDPOINT_URL_KMS",
-              kms.address().toString(),
-              "VAULT_ADDR",
-              production.vaultAddress(),
-              "VAULT_CACERT",
-              production.ca().writePem(folder.resolve("ca.pem")).toString(),
-              "VAULT_TOKEN",
-              production.keys().rootToken());
+          production.variables(Map.of("AWS_ENDPOINT_URL_KMS", kms.address().toString()));
       String plan =
           new CommandLineProcess(folder, variables)
               .run("restore", stagingSnapshot.toString())
@@ -284,7 +276,7 @@ final class RestoreIT {
 
   @Test
   void failedRestoreOfTheOnlyNodeIsUnclear() {
-    try (LocalCluster single = LocalCluster.start(1, "staging-key")) {
+    try (LocalCluster single = LocalCluster.builder().autoUnseal("staging-key").start()) {
       single.leader().limitFileSize(20_000_000);
       Result failed =
           new CommandLineProcess(folder, cli(single, "single").variables())
@@ -313,7 +305,7 @@ final class RestoreIT {
   @Tag("openbao-only")
   void hostNameMayHaveAnUnderscore() {
     try (LocalCluster named =
-        LocalCluster.startAdvertising(URI.create("https://vault_1.invalid:8200"), 1)) {
+        LocalCluster.builder().advertising(URI.create("https://vault_1.invalid:8200")).start()) {
       Result asked = cli(named, "new").run("restore", stagingSnapshot.toString(), "--new-cluster");
       assertThat(asked.err()).contains("add --confirm vault_1.invalid");
     }
@@ -408,17 +400,16 @@ final class RestoreIT {
 
   private static CommandRunner cli(LocalCluster cluster, URI address, String name, String token) {
     return new CommandRunner(
-        Map.of(
-            "SNAPSHOT_BUCKET",
-            BUCKET,
-            "CLUSTER_NAME",
-            name,
-            "VAULT_ADDR",
-            address.toString(),
-            "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN",
-            token));
+        cluster.variables(
+            Map.of(
+                "SNAPSHOT_BUCKET",
+                BUCKET,
+                "CLUSTER_NAME",
+                name,
+                "VAULT_ADDR",
+                address.toString(),
+                "VAULT_TOKEN",
+                token)));
   }
 
   private static List<String> keys() {

@@ -158,10 +158,11 @@ final class RestoreOutcomeIT {
   @Tag("vault")
   void standbysRedirectIsRetried() throws Exception {
     LocalCluster cluster =
-        LocalCluster.start(
-            Product.VAULT,
-            2,
-            settings -> settings.addProperty("api_addr", proxy.address().toString()));
+        LocalCluster.builder()
+            .product(Product.VAULT)
+            .nodes(2)
+            .configure(settings -> settings.addProperty("api_addr", proxy.address().toString()))
+            .start();
     try (OperatedCluster pair = new OperatedCluster(cluster)) {
       String snapshot = loseMount(pair);
       URI standby = cluster.standbys().getFirst().address();
@@ -252,6 +253,6 @@ final class RestoreOutcomeIT {
     String[] confirmed =
         Stream.concat(Stream.of(arguments), Stream.of("--confirm", "127.0.0.1"))
             .toArray(String[]::new);
-    return OperatedCluster.output(target.run(cli, List.of(), confirmed), exitCode);
+    return target.run(cli, List.of(), confirmed).assertExitCode(exitCode).output();
   }
 }

@@ -136,7 +136,7 @@ final class RewrittenRestoreIT {
 
   @Test
   void clusterKeepsItsSeal() {
-    try (LocalCluster target = LocalCluster.start(1, SEAL_KEY)) {
+    try (LocalCluster target = LocalCluster.builder().autoUnseal(SEAL_KEY).start()) {
       List<String> answers = new ArrayList<>(keys(original));
       answers.addAll(TYPED_SEAL_KEY);
       Result done =
@@ -314,7 +314,7 @@ final class RewrittenRestoreIT {
           exchange.close();
         });
     broker.start();
-    try (LocalCluster running = LocalCluster.start(1, SEAL_KEY);
+    try (LocalCluster running = LocalCluster.builder().autoUnseal(SEAL_KEY).start();
         LocalCluster target = LocalCluster.start(1)) {
       BaoApi admin = running.admin();
       admin.post("sys/mounts/rabbitmq", json("{'type':'rabbitmq'}"));
@@ -370,10 +370,8 @@ final class RewrittenRestoreIT {
   }
 
   private static Map<String, String> variables(LocalCluster cluster, Map<String, String> bucket) {
-    Map<String, String> variables = new HashMap<>(bucket);
+    Map<String, String> variables = cluster.variables(bucket);
     variables.put("VAULT_ADDR", cluster.leader().address().toString());
-    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
     return variables;
   }
 }

@@ -23,7 +23,8 @@ final class RollbackAfterRotationIT {
   private static final String NEWER = "sys/policies/acl/newer";
 
   @AutoClose
-  private final OperatedCluster vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
+  private final OperatedCluster vault =
+      new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
 
   private final LocalNode node = vault.cluster().leader();
   private String backup = "";
@@ -40,7 +41,7 @@ final class RollbackAfterRotationIT {
 
   @Test
   void withoutKeysTheErrorSaysToUnseal() {
-    assertThat(OperatedCluster.output(rollBack("--no-backup"), 3))
+    assertThat(rollBack("--no-backup").assertExitCode(3).output())
         .contains("Unseal each node", "bao operator unseal -address=" + node.address());
 
     node.unseal(vault.cluster().keys());
@@ -50,7 +51,7 @@ final class RollbackAfterRotationIT {
 
   @Test
   void withKeysTheNodeIsUnsealed() {
-    assertThat(OperatedCluster.output(rollBack("--decrypt"), 0)).contains("Restored");
+    assertThat(rollBack("--decrypt").assertExitCode(0).output()).contains("Restored");
 
     assertThat(vault.has(NEWER)).isTrue();
   }

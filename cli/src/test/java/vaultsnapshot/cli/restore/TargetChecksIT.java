@@ -79,12 +79,18 @@ final class TargetChecksIT {
   @BeforeAll
   static void start() {
     InstalledTools.oldVault();
-    openBao = LocalCluster.start(Product.OPENBAO, 2);
+    openBao = LocalCluster.builder().product(Product.OPENBAO).nodes(2).start();
     openBao.admin().post("sys/mounts/transit", Json.of("type", "transit"));
     openBao.admin().post("transit/keys/seal");
     newVault = startNewVault();
     openBao.admin().post("transit/keys/seal/rotate");
-    oldVault = LocalCluster.startOldVault(TargetChecksIT::useTransitSeal, "seal");
+    oldVault =
+        LocalCluster.builder()
+            .product(Product.VAULT)
+            .oldestVersion()
+            .autoUnseal("seal")
+            .configure(TargetChecksIT::useTransitSeal)
+            .start();
     for (String engine : List.of("one", "two", "three")) {
       addLargeMount(openBao, engine);
       addLargeMount(newVault, engine);
@@ -102,16 +108,16 @@ final class TargetChecksIT {
   }
 
   private static LocalCluster startNewVault() {
-    return LocalCluster.start(
-        Product.VAULT,
-        1,
-        node -> {
+    return LocalCluster.builder()
+        .product(Product.VAULT)
+        .autoUnseal("seal")
+        .configure(node -> {
           useTransitSeal(node);
           node.getAsJsonObject("storage")
               .getAsJsonObject("raft")
               .addProperty("max_entry_size", "4000000");
-        },
-        "seal");
+        })
+        .start();
   }
 
   @AfterAll
@@ -259,7 +265,7 @@ final class TargetChecksIT {
 
   @Test
   void moveKeepsTheNonVoters() throws IOException {
-    try (LocalCluster target = LocalCluster.start(Product.OPENBAO, 2)) {
+    try (LocalCluster target = LocalCluster.builder().product(Product.OPENBAO).nodes(2).start()) {
       String nonVoter = demoteStandby(target);
       List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
       keys.addAll(unsealKeys(target));
@@ -282,7 +288,13 @@ final class TargetChecksIT {
 
     @BeforeAll
     static void upgrade() {
-      target = LocalCluster.startOldVault(TargetChecksIT::useTransitSeal, "seal");
+      target =
+          LocalCluster.builder()
+              .product(Product.VAULT)
+              .oldestVersion()
+              .autoUnseal("seal")
+              .configure(TargetChecksIT::useTransitSeal)
+              .start();
       succeed(cli(newVault, transit()).run(move(snapshot(target, "before-upgrade"))));
       newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
       upgraded = snapshot(newVault, "upgraded");
@@ -434,12 +446,7 @@ final class TargetChecksIT {
   }
 
   private static CommandRunner cli(LocalCluster cluster, Map<String, String> more) {
-    Map<String, String> all = new HashMap<>();
-    all.put("VAULT_ADDR", cluster.vaultAddress());
-    all.put("VAULT_CACERT", caFile(cluster));
-    all.put("VAULT_TOKEN", cluster.keys().rootToken());
-    all.putAll(more);
-    return new CommandRunner(all);
+    return new CommandRunner(cluster.variables(more));
   }
 
   private static String caFile(LocalCluster cluster) {

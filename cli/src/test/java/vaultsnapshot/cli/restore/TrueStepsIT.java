@@ -33,8 +33,10 @@ final class TrueStepsIT {
   void nodesBehindOneAddressAreNamedOneByOne() throws Exception {
     try (RefusingPort balancer = new RefusingPort();
         LocalCluster cluster =
-            LocalCluster.startAdvertising(
-                URI.create("https://127.0.0.1:" + balancer.address().getPort()), 2)) {
+            LocalCluster.builder()
+                .nodes(2)
+                .advertising(URI.create("https://127.0.0.1:" + balancer.address().getPort()))
+                .start()) {
       Operator operator = new Operator(cluster, folder);
       new BaoSetup(cluster.admin()).kv("app").write("db", Map.of("password", "old"));
       Waiting.until(
@@ -65,8 +67,13 @@ final class TrueStepsIT {
   /** Like a cluster that has initialised itself, this one has only a user. */
   @Test
   void clusterWithoutRootTokenAndRecoveryKeysIsPromisedNeither() {
-    try (LocalCluster lost = LocalCluster.start(Product.OPENBAO, 1);
-        LocalCluster rebuilt = LocalCluster.startWithoutRecoveryKeys("key")) {
+    try (LocalCluster lost = LocalCluster.builder().product(Product.OPENBAO).start();
+        LocalCluster rebuilt =
+            LocalCluster.builder()
+                .product(Product.OPENBAO)
+                .autoUnseal("key")
+                .withoutRecoveryKeys()
+                .start()) {
       new BaoSetup(lost.admin()).enableAuth("userpass", "people");
       Operator former = new Operator(lost, folder);
       String snapshot = former.snapshot("old.snap");
@@ -105,8 +112,8 @@ final class TrueStepsIT {
   @Test
   @Tag("vault")
   void convertedPoliciesAreNamed() {
-    try (LocalCluster vault = LocalCluster.start(Product.VAULT, 1);
-        LocalCluster openBao = LocalCluster.start(Product.OPENBAO, 1)) {
+    try (LocalCluster vault = LocalCluster.builder().product(Product.VAULT).start();
+        LocalCluster openBao = LocalCluster.builder().product(Product.OPENBAO).start()) {
       new BaoSetup(vault.admin())
           .policy("own", "path \"app/{{identity.entity.name}}\" { capabilities = [\"read\"] }");
       Operator former = new Operator(vault, folder);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -44,7 +43,7 @@ final class UpgradeRollbackIT {
 
   @BeforeAll
   static void upgradeAndRollBack() throws IOException {
-    vault = new OperatedCluster(LocalCluster.startOld());
+    vault = new OperatedCluster(LocalCluster.builder().oldestVersion().start());
     node = vault.cluster().leader();
     addKeysAndDatabase();
     beforeUpgrade = vault.snapshot();
@@ -139,7 +138,7 @@ final class UpgradeRollbackIT {
             "database/config/main",
             "database/static-roles/app");
 
-    assertThat(output(repair, 0)).doesNotContain("runs the older");
+    assertThat(repair.assertExitCode(0).output()).doesNotContain("runs the older");
     List.of("orders", "pair", "added").forEach(UpgradeRollbackIT::assertDecrypts);
     assertThat(List.of("second/keys/own", "third/keys/own")).allMatch(vault::has);
     assertThat(vault.read("transit/keys/signing", "latest_version")).isEqualTo("2");
@@ -150,24 +149,29 @@ final class UpgradeRollbackIT {
   @ParameterizedTest
   @ValueSource(strings = {"transit/keys/recreated", "database/static-roles/batch", "totp/"})
   void otherChangesAreRefusedByName(String path) {
-    assertThat(output(repair(path, "transit/keys/orders"), ExitCode.FAILED))
+    assertThat(repair(path, "transit/keys/orders").assertExitCode(ExitCode.FAILED).output())
         .contains("which may misread " + path + ".", "docs/outage/upgrade-failed.md");
   }
 
   @Test
   void rolesAreRefused() {
-    assertThat(output(vault.recover(beforeRollback, "database/roles/later"), ExitCode.FAILED))
+    assertThat(
+            vault
+                .recover(beforeRollback, "database/roles/later")
+                .assertExitCode(ExitCode.FAILED)
+                .output())
         .contains("which may misread the roles");
   }
 
   @Test
   void keyWithOtherSettingsComesBackOnceItIsDeleted() {
     String key = "transit/keys/tightened";
-    assertThat(output(repair(key), ExitCode.FAILED)).contains("which may misread " + key);
+    assertThat(repair(key).assertExitCode(ExitCode.FAILED).output())
+        .contains("which may misread " + key);
 
     vault.write(key + "/config", "{'deletion_allowed':true}");
     vault.delete(key);
-    output(vault.recover(beforeRollback, key), 0);
+    vault.recover(beforeRollback, key).assertExitCode(0);
 
     assertDecrypts("tightened");
     assertThat(vault.read(key, "min_decryption_version")).isEqualTo("2");
@@ -208,12 +212,13 @@ final class UpgradeRollbackIT {
   private static String restoreIntoEmptyOldServer(String snapshot) throws IOException {
     node.downgrade();
     String token = vault.cluster().startEmpty().rootToken();
-    return output(restore(vault.withToken(token), snapshot, "--new-cluster"), 0);
+    return restore(vault.withToken(token), snapshot, "--new-cluster").assertExitCode(0).output();
   }
 
   private static String plan(String snapshot) {
-    return output(
-        restore(new TestCommandLine(vault.variables()), snapshot, "--decrypt", "--dry-run"), 0);
+    return restore(new TestCommandLine(vault.variables()), snapshot, "--decrypt", "--dry-run")
+        .assertExitCode(0)
+        .output();
   }
 
   private static Result restore(TestCommandLine cli, String snapshot, String... options) {

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.revert;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -77,7 +76,7 @@ final class NestedGroupsIT {
     PrintedCommand command = mistake(snapshot, GROUPS + "readers", GROUPS + "barred");
     assertThat(mayRead("bob")).isFalse();
 
-    String screen = output(vault.paste(command, "--confirm", "127.0.0.1"), 0);
+    String screen = vault.paste(command, "--confirm", "127.0.0.1").assertExitCode(0).output();
 
     assertThat(screen)
         .containsPattern("Warning: .*" + GROUPS + "readers")
@@ -194,7 +193,7 @@ final class NestedGroupsIT {
 
     Result refusal = vault.recover(snapshot, GROUPS + "ops", "--exact", "--overwrite", "--dry-run");
 
-    assertThat(output(refusal, 3))
+    assertThat(refusal.assertExitCode(3).output())
         .contains("references to it in identity/oidc/assignment/ops")
         .doesNotContain("subgroup");
   }
@@ -228,7 +227,7 @@ final class NestedGroupsIT {
     PrintedCommand command =
         mistake(snapshot, "--exact", GROUPS + "agency", GROUPS + "contractors");
 
-    assertThat(output(vault.paste(command, "--dry-run"), 3))
+    assertThat(vault.paste(command, "--dry-run").assertExitCode(3).output())
         .contains("loses this group's deny rules");
     assertThat(revert(command, 3).notes(GROUPS + "contractors"))
         .contains(Problem.ID_IN_USE.about(new FullPath(GROUPS + "agency")));
@@ -287,7 +286,7 @@ final class NestedGroupsIT {
     String[] period = vault.around(() -> vault.delete(GROUPS + "admins"));
     Path file = vault.file("plan.json");
 
-    assertThat(output(vault.undo(period[0], period[1], "--out=" + file), 0))
+    assertThat(vault.undo(period[0], period[1], "--out=" + file).assertExitCode(0).output())
         .contains("regains subgroups: oncall");
 
     JsonPlan saved = JsonPlan.parse(Files.readString(file));
@@ -299,7 +298,7 @@ final class NestedGroupsIT {
                 .removeIf(note -> note.toString().contains("regains-subgroups")))
         .isTrue();
     Files.writeString(file, saved.json().toString());
-    output(vault.undo("--plan=" + file), 0);
+    vault.undo("--plan=" + file).assertExitCode(0);
     assertThat(mayRead("erin")).isTrue();
   }
 
@@ -312,13 +311,15 @@ final class NestedGroupsIT {
     vault.write(GROUPS + "inner", "{'member_group_ids':'%s'}", outer);
     String note = "membership cycle: " + GROUPS + "inner";
 
-    assertThat(output(vault.recover(snapshot, GROUPS + "middle"), 0)).contains(note);
+    assertThat(vault.recover(snapshot, GROUPS + "middle").assertExitCode(0).output())
+        .contains(note);
     vault.write(GROUPS + "middle", "{'policies':'other'}");
-    assertThat(output(vault.recover(snapshot, GROUPS + "middle", "--overwrite"), 0)).contains(note);
+    assertThat(vault.recover(snapshot, GROUPS + "middle", "--overwrite").assertExitCode(0).output())
+        .contains(note);
     assertThat(mayRead("fay")).isFalse();
 
     vault.write(GROUPS + "inner", "{'member_group_ids':[]}");
-    output(vault.recover(snapshot, GROUPS + "middle", "--overwrite"), 0);
+    vault.recover(snapshot, GROUPS + "middle", "--overwrite").assertExitCode(0);
     assertThat(mayRead("fay")).isTrue();
   }
 

@@ -3,7 +3,6 @@ package vaultsnapshot.cli.revert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -141,7 +140,7 @@ final class RevertIT {
   }
 
   private static String revert(Result run, int exitCode) {
-    return output(vault.paste(commandOf(run), "--confirm", "127.0.0.1"), exitCode);
+    return vault.paste(commandOf(run), "--confirm", "127.0.0.1").assertExitCode(exitCode).output();
   }
 
   private List<Path> directories() {
@@ -206,12 +205,14 @@ final class RevertIT {
   void runThatLosesNothingTakesNoBackup() {
     vault.delete("kv/gone");
     put("history", "new");
-    assertThat(output(overwrite("kv/gone secret/history"), 0)).doesNotContain("Backup");
+    assertThat(overwrite("kv/gone secret/history").assertExitCode(0).output())
+        .doesNotContain("Backup");
     put("history", "new");
     assertThat(
-            output(
-                vault.undo(new TestCommandLine(variables), snapshot, "--path", "secret/history"),
-                0))
+            vault
+                .undo(new TestCommandLine(variables), snapshot, "--path", "secret/history")
+                .assertExitCode(0)
+                .output())
         .doesNotContain("Backup");
     assertThat(directories())
         .allSatisfy(run -> assertThat(run.toFile().list()).containsExactly("revert.txt"));
@@ -404,7 +405,11 @@ final class RevertIT {
       Result run = overwrite(connection.cli(), "kv/a kv/b");
       Path file = Path.of(commandOf(run).valueOf("--paths").orElseThrow());
       assertThat(file).content().contains("kv/b");
-      assertThat(output(vault.paste(commandOf(run), "--dry-run", "--exclude", "kv/typo"), 2))
+      assertThat(
+              vault
+                  .paste(commandOf(run), "--dry-run", "--exclude", "kv/typo")
+                  .assertExitCode(2)
+                  .output())
           .contains("kv/typo");
       revert(run, 0);
       Files.writeString(file, "kv/typo\n", StandardOpenOption.APPEND);
@@ -423,7 +428,7 @@ final class RevertIT {
         });
     String option = "--old-credentials=" + OIDC_KEY;
 
-    assertThat(output(vault.undo(run[0], run[1], option), 2)).contains("typo");
+    assertThat(vault.undo(run[0], run[1], option).assertExitCode(2).output()).contains("typo");
     assertThat(
             JsonPlan.of(vault.undo(run[0], run[1], option, pathsOfRun("kv/a"), "--json"), 0)
                 .written())
@@ -438,7 +443,7 @@ final class RevertIT {
       Result run = overwrite(connection.cli(), "kv/a");
       Thread.interrupted();
       connection.afterEachWrite(_ -> {});
-      assertThat(output(run, 3)).contains("To revert this run:");
+      assertThat(run.assertExitCode(3).output()).contains("To revert this run:");
       revert(run, 0);
     }
     assertThat(values()).containsOnly("new");
@@ -446,7 +451,7 @@ final class RevertIT {
 
   @Test
   void optionSkipsTheBackup() {
-    assertThat(output(overwrite("kv/a --no-backup"), 0))
+    assertThat(overwrite("kv/a --no-backup").assertExitCode(0).output())
         .contains("Irreversible changes", "Backup: none");
     assertThat(directories()).isEmpty();
   }
@@ -454,7 +459,7 @@ final class RevertIT {
   @Test
   void narrowTokenRunsWithoutABackup() {
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("narrow"));
-    assertThat(output(overwrite("kv/a"), 0))
+    assertThat(overwrite("kv/a").assertExitCode(0).output())
         .contains("can't read sys/storage/raft/snapshot", "vault-snapshot backup");
     assertThat(values()).containsExactly("old", "new");
   }
@@ -489,7 +494,7 @@ final class RevertIT {
             ? vault.undo(new TestCommandLine(variables), snapshot, "--path", "kv/a")
             : overwrite("kv/a");
 
-    assertThat(output(run, 0)).contains("Backup: none");
+    assertThat(run.assertExitCode(0).output()).contains("Backup: none");
 
     assertThat(
             100
@@ -511,12 +516,12 @@ final class RevertIT {
     } finally {
       vault.delete("sys/quotas/rate-limit/snapshots");
     }
-    assertThat(output(run, 0)).contains("To revert this run:");
+    assertThat(run.assertExitCode(0).output()).contains("To revert this run:");
   }
 
   @Test
   void scriptContinuesOnAFullDisk() {
-    assertThat(output(overwrite(withFullDiskFor("before.snap"), "kv/a --json"), 0))
+    assertThat(overwrite(withFullDiskFor("before.snap"), "kv/a --json").assertExitCode(0).output())
         .contains("backupError", "The backup failed", "No space left")
         .doesNotContain("To revert");
     assertThat(directories()).isEmpty();
@@ -526,7 +531,7 @@ final class RevertIT {
   @Test
   void firstSnapshotAloneStillReverts() {
     Result run = overwrite(withFullDiskFor("after.snap"), "kv/a --json");
-    assertThat(output(run, 0)).contains("also any later edits");
+    assertThat(run.assertExitCode(0).output()).contains("also any later edits");
     revert(run, 0);
     assertThat(values()).containsOnly("new");
   }
@@ -543,12 +548,15 @@ final class RevertIT {
             "kv/a",
             "--snapshot",
             snapshot);
-    assertThat(output(declined, 3)).contains("Apply without a backup?", "XDG_STATE_HOME");
+    assertThat(declined.assertExitCode(3).output())
+        .contains("Apply without a backup?", "XDG_STATE_HOME");
     assertThat(values()).containsOnly("new");
 
     assertThat(
-            output(overwrite("kv/a"), 0)
-                + output(overwrite(TestCommandLine.onTerminal(variables), "kv/b --yes"), 0))
+            overwrite("kv/a").assertExitCode(0).output()
+                + overwrite(TestCommandLine.onTerminal(variables), "kv/b --yes")
+                    .assertExitCode(0)
+                    .output())
         .doesNotContain("without a backup?");
     assertThat(values()).containsOnly("old");
   }
@@ -577,7 +585,7 @@ final class RevertIT {
             cli.run(List.of("y"), "recover", "secret/held", "--snapshot", key),
             cli.out(),
             cli.err());
-    assertThat(output(run, 0))
+    assertThat(run.assertExitCode(0).output())
         .contains("It was chosen by date")
         .doesNotContain("stays in its history");
     revert(run, 0);
@@ -592,8 +600,9 @@ final class RevertIT {
       connection.beforeWrite("kv/a", () -> early.add(instructions()));
       Result run = overwrite("kv/a");
 
-      output(
-          vault.paste(PrintedCommand.allIn(early.getFirst()).getFirst(), "--confirm=127.0.0.1"), 0);
+      vault
+          .paste(PrintedCommand.allIn(early.getFirst()).getFirst(), "--confirm=127.0.0.1")
+          .assertExitCode(0);
 
       assertThat(values()).containsOnly("new");
       assertThat(PrintedCommand.allIn(instructions())).containsExactly(commandOf(run));
@@ -634,30 +643,32 @@ final class RevertIT {
     vault.write("kv/only", "{'value':'old'}");
     String from = vault.snapshot();
     vault.write("kv/only", "{'value':'in no snapshot'}");
-    output(vault.recover(new TestCommandLine(variables), from, "kv/only", "--overwrite"), 0);
+    vault.recover(new TestCommandLine(variables), from, "kv/only", "--overwrite").assertExitCode(0);
 
-    String undo = output(vault.undo(new TestCommandLine(variables), from), 0);
+    String undo = vault.undo(new TestCommandLine(variables), from).assertExitCode(0).output();
     assertThat(undo).contains("There is nothing to undo", "for kv/only was the mistake");
     assertThat(
-            output(
-                vault.undo(
-                    new TestCommandLine(variables), from, vault.snapshot(), "--path=kv/only"),
-                2))
+            vault
+                .undo(new TestCommandLine(variables), from, vault.snapshot(), "--path=kv/only")
+                .assertExitCode(2)
+                .output())
         .contains("nothing has changed", directories().getFirst() + "/revert.txt")
         .doesNotContain("before.snap");
     assertThat(
-            output(
-                vault.undo(
+            vault
+                .undo(
                     new TestCommandLine(variables),
                     directories().getFirst() + "/before.snap",
-                    "--dry-run"),
-                0))
+                    "--dry-run")
+                .assertExitCode(0)
+                .output())
         .doesNotContain("was the mistake");
     assertThat(vault.read("kv/only", "value")).isEqualTo("old");
     Path plan = home.resolve("plan.json");
-    output(vault.paste(PrintedCommand.allIn(undo).getFirst(), "--out=" + plan), 0);
+    vault.paste(PrintedCommand.allIn(undo).getFirst(), "--out=" + plan).assertExitCode(0);
 
-    assertThat(output(vault.undo(new TestCommandLine(variables), "--plan=" + plan), 0))
+    assertThat(
+            vault.undo(new TestCommandLine(variables), "--plan=" + plan).assertExitCode(0).output())
         .contains("This plan reverts an earlier run")
         .doesNotContain("was the mistake");
     assertThat(vault.read("kv/only", "value")).isEqualTo("in no snapshot");
@@ -683,11 +694,11 @@ final class RevertIT {
       TestCommandLine cli = new TestCommandLine(variables);
 
       String run =
-          output(
-              command.equals("undo")
+          (command.equals("undo")
                   ? vault.undo(cli, from, option)
-                  : vault.recover(cli, from, "secret/" + prefix, "--overwrite", option),
-              3);
+                  : vault.recover(cli, from, "secret/" + prefix, "--overwrite", option))
+              .assertExitCode(3)
+              .output();
 
       assertThat(names).map(RevertIT::get).containsOnly("old");
       assertThat(PastedVaultCommands.in(run)).hasSize(file.equals("saved") ? 3 : 4);
@@ -711,7 +722,7 @@ final class RevertIT {
     vault.delete("team/auth/k8s/role/app", "team/sys/policies/acl/denials");
     variables.put("VAULT_NAMESPACE", "team");
 
-    String run = output(vault.undo(new TestCommandLine(variables), from), 0);
+    String run = vault.undo(new TestCommandLine(variables), from).assertExitCode(0).output();
     PastedVaultCommands.run(run, variables);
 
     assertThat(run).contains("access that it created: sys/policies/acl/denials\n");
@@ -731,7 +742,8 @@ final class RevertIT {
     String from = vault.snapshot();
     vault.delete(paths);
 
-    assertThat(output(vault.recover(new TestCommandLine(variables), from, paths), 0))
+    assertThat(
+            vault.recover(new TestCommandLine(variables), from, paths).assertExitCode(0).output())
         .contains(
             "access that it created: issuing/roles/web. ",
             "lift a denial: identity/group/name/denied, sys/policies/acl/denying\n");
@@ -755,7 +767,7 @@ final class RevertIT {
             "~ auth/userpass/users/kim  # written or attempted\n~ auth/approle/role/app  # written or attempted\n");
 
     for (String either : List.of(run[1], "--old-credentials=auth/")) {
-      assertThat(output(vault.undo(run[0], either, "--paths=" + paths), 0))
+      assertThat(vault.undo(run[0], either, "--paths=" + paths).assertExitCode(0).output())
           .contains("The passwords or keys of 2 items weren't reverted")
           .doesNotContain("nothing to undo");
     }
@@ -774,7 +786,7 @@ final class RevertIT {
     Waiting.until(
         "the version has expired", Duration.ofMinutes(1), () -> Instant.now().isAfter(expired));
 
-    output(vault.undo(from), 0);
+    vault.undo(from).assertExitCode(0);
 
     assertThat(vault.read("secret/metadata/expiring").toString()).doesNotContain("wrong");
     assertThat(vault.read("secret/metadata/expiring", "current_version")).isEqualTo("1");
@@ -794,7 +806,7 @@ final class RevertIT {
           "VAULT_ADDR",
           "https://127.0.0.1:%d,%s".formatted(hung.port(), variables.get("VAULT_ADDR")));
 
-      assertThat(output(overwrite("kv/a"), 0)).contains("To revert this run:");
+      assertThat(overwrite("kv/a").assertExitCode(0).output()).contains("To revert this run:");
     }
     assertThat(connections).hasValue(1);
   }
@@ -840,7 +852,8 @@ final class RevertIT {
     JsonElement current = vault.write("ca/root/generate/internal", root).get("certificate");
 
     Result run = vault.undo(from, "--path", "ca/");
-    assertThat(output(run, 0)).contains("first rename ca/issuer/root and ca/key/root, and then");
+    assertThat(run.assertExitCode(0).output())
+        .contains("first rename ca/issuer/root and ca/key/root, and then");
     vault.write("ca/issuer/root", "{'issuer_name':'retired'}");
     vault.write("ca/key/root", "{'key_name':'retired'}");
     revert(run, 0);
@@ -862,7 +875,7 @@ final class RevertIT {
       connection.failOnce(path -> path.endsWith("unconfirmed"), FaultyConnection.Fault.UNAVAILABLE);
       variables.put("VAULT_ADDR", connection.address().toString());
 
-      output(vault.undo(new TestCommandLine(variables), from), 3);
+      vault.undo(new TestCommandLine(variables), from).assertExitCode(3);
     }
 
     assertThat(instructions())
@@ -881,8 +894,10 @@ final class RevertIT {
     Result revert = vault.undo(before, pathsOfRun(user));
 
     assertThat(Json.texts(vault.read(user), "token_policies")).containsExactly("narrow");
-    assertThat(output(revert, 3)).contains("keeps its current policies");
-    output(vault.paste(PrintedCommand.allIn(revert.out()).getFirst(), "--confirm=127.0.0.1"), 0);
+    assertThat(revert.assertExitCode(3).output()).contains("keeps its current policies");
+    vault
+        .paste(PrintedCommand.allIn(revert.out()).getFirst(), "--confirm=127.0.0.1")
+        .assertExitCode(0);
     assertThat(
             Json.texts(
                 vault.logIn("auth/userpass/login/lee", "{'password':'current'}"), "policies"))
@@ -907,7 +922,7 @@ final class RevertIT {
     Result refused = vault.paste(commandOf(run), "--confirm=127.0.0.1");
 
     assertThat(policiesOfRobot(leaked)).containsExactly("default", "narrow");
-    assertThat(output(refused, 3)).contains("revived secret IDs could gain access");
+    assertThat(refused.assertExitCode(3).output()).contains("revived secret IDs could gain access");
 
     PastedVaultCommands.run(
         refused
@@ -993,11 +1008,11 @@ final class RevertIT {
     put("twice", "older");
     String[] snapshots = vault.around(() -> put("twice", "old"));
     put("twice", "new");
-    output(
-        vault.recover(new TestCommandLine(variables), snapshots[0], "secret/twice", "--overwrite"),
-        0);
+    vault
+        .recover(new TestCommandLine(variables), snapshots[0], "secret/twice", "--overwrite")
+        .assertExitCode(0);
     String earliest = instructions();
-    output(vault.recover(snapshots[1], "secret/twice", "--overwrite"), 0);
+    vault.recover(snapshots[1], "secret/twice", "--overwrite").assertExitCode(0);
 
     PastedVaultCommands.run(earliest, variables);
 
@@ -1023,7 +1038,7 @@ final class RevertIT {
             ? vault.undo(from, "--no-backup")
             : vault.recover(from, mount + "/", "--overwrite", "--no-backup");
 
-    assertThat(output(run, 0))
+    assertThat(run.assertExitCode(0).output())
         .doesNotContain("vault kv rollback")
         .contains(
             "by hand: %s/a (version 2; first set delete_version_after=0s in %s)"
@@ -1044,18 +1059,20 @@ final class RevertIT {
       String[] run = vault.around(rotate);
       rotate.run();
 
-      assertThat(output(overwrite(OIDC_KEY + " --old-credentials --dry-run"), 0))
+      assertThat(overwrite(OIDC_KEY + " --old-credentials --dry-run").assertExitCode(0).output())
           .containsPattern("won't return.*" + OIDC_KEY);
       assertThat(
-              output(
-                  vault.recover(run[0], OIDC_KEY, "--overwrite", "--old-credentials", "--dry-run"),
-                  0))
+              vault
+                  .recover(run[0], OIDC_KEY, "--overwrite", "--old-credentials", "--dry-run")
+                  .assertExitCode(0)
+                  .output())
           .contains("Backup first.")
           .doesNotContain("won't return");
       assertThat(
-              output(
-                  vault.undo(run[0], run[1], pathsOfRun(OIDC_KEY), "--old-credentials=" + OIDC_KEY),
-                  0))
+              vault
+                  .undo(run[0], run[1], pathsOfRun(OIDC_KEY), "--old-credentials=" + OIDC_KEY)
+                  .assertExitCode(0)
+                  .output())
           .contains("The signing keys of 1 OIDC key weren't reverted")
           .doesNotContain("nothing to undo");
     }

@@ -278,7 +278,7 @@ final class RevertRoundTripIT {
       Result revert = vault.paste(printed, "--confirm", "127.0.0.1");
 
       // Some of the later work conflicts.
-      String output = OperatedCluster.output(revert, 3);
+      String output = revert.assertExitCode(3).output();
       assertThat(output.contains("Plan: no changes")).as(output).isEqualTo(paste == 1);
       for (Trial trial : trials) {
         trial.outputOfRevert += revert.out();

@@ -26,7 +26,8 @@ final class ClusterWithKms implements AutoCloseable {
 
   private final WorkFolder folder = WorkFolder.temporary("spare-key");
   private final String kmsKey = "key-of-" + bucket;
-  private final LocalCluster cluster = LocalCluster.start(Product.VAULT, 1, kmsKey);
+  private final LocalCluster cluster =
+      LocalCluster.builder().product(Product.VAULT).autoUnseal(kmsKey).start();
 
   ClusterWithKms() {
     new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
@@ -50,13 +51,7 @@ final class ClusterWithKms implements AutoCloseable {
   /** Returns the commands for another cluster, with this one's bucket. */
   CommandRunner cli(LocalCluster target) {
     return new CommandRunner(
-        Map.of(
-            "SNAPSHOT_BUCKET", bucket,
-            "CLUSTER_NAME", "prod",
-            "VAULT_ADDR", target.vaultAddress(),
-            "VAULT_CACERT",
-                target.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
-            "VAULT_TOKEN", target.keys().rootToken()));
+        target.variables(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod")));
   }
 
   void backUp(String label) {

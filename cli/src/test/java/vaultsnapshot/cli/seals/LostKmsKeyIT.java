@@ -138,7 +138,7 @@ final class LostKmsKeyIT {
 
   @Test
   void clusterComesBackWithAnotherSeal() {
-    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1)) {
+    try (LocalCluster target = LocalCluster.builder().product(Product.VAULT).start()) {
       CommandRunner cli = vault.cli(target);
       List<String> own = target.keys().unsealKeys().subList(0, 2);
       KvStore kv = new BaoSetup(target.admin()).kv("kv");
@@ -171,7 +171,8 @@ final class LostKmsKeyIT {
 
   @Test
   void clusterWithANewKmsKeyIsToldToCreateItsOwnSpareKey() throws Exception {
-    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1, "new-key")) {
+    try (LocalCluster target =
+        LocalCluster.builder().product(Product.VAULT).autoUnseal("new-key").start()) {
       Map<String, String> variables = new HashMap<>(AWS.environment());
       variables.putAll(vault.cli(target).variables());
       variables.put("PATH", System.getenv("PATH"));

@@ -82,8 +82,9 @@ final class SnapshotChecksIT {
 
   @BeforeAll
   static void start() throws IOException {
-    production = LocalCluster.start(Product.VAULT, 1, "checks-production");
-    empty = LocalCluster.start(Product.OPENBAO, 1);
+    production =
+        LocalCluster.builder().product(Product.VAULT).autoUnseal("checks-production").start();
+    empty = LocalCluster.builder().product(Product.OPENBAO).start();
     production.admin().post(BOB, Json.of());
 
     fill(production, "reader");
@@ -95,7 +96,8 @@ final class SnapshotChecksIT {
     withoutId =
         Files.write(
             newFile(), new CraftedSnapshot(open(genuine)).without(OpenSnapshot.CLUSTER).archive());
-    try (LocalCluster staging = LocalCluster.start(Product.VAULT, 1, "checks-staging")) {
+    try (LocalCluster staging =
+        LocalCluster.builder().product(Product.VAULT).autoUnseal("checks-staging").start()) {
       fill(staging, "admin");
 
       ofStaging =
@@ -488,9 +490,7 @@ final class SnapshotChecksIT {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(bucket);
     all.put("PATH", Product.VAULT.program().getParent() + ":" + System.getenv("PATH"));
-    all.put("VAULT_ADDR", target.vaultAddress());
-    all.put("VAULT_CACERT", target.ca().writePem(newFile()).toString());
-    all.put("VAULT_TOKEN", target.keys().rootToken());
+    all.putAll(target.variables());
     return all;
   }
 

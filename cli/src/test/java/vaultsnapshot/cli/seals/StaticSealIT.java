@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +54,12 @@ final class StaticSealIT {
 
   @BeforeAll
   static void rotateKeys() throws IOException {
-    try (LocalCluster cluster = LocalCluster.startWithoutRecoveryKeys("first")) {
+    try (LocalCluster cluster =
+        LocalCluster.builder()
+            .product(Product.OPENBAO)
+            .autoUnseal("first")
+            .withoutRecoveryKeys()
+            .start()) {
       new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
       rotate(cluster, "second");
       cluster.leader();
@@ -65,7 +69,7 @@ final class StaticSealIT {
       diffAfterOneRotation = diff(cluster, rotated, "first", "second");
       cluster.admin().delete("sys/auth/lost");
       pauseAfterOneRotation =
-          new CommandRunner(variables(cluster))
+          new CommandRunner(cluster.variables())
               .answer(
                   keys("first", "second"),
                   "recover",
@@ -74,7 +78,7 @@ final class StaticSealIT {
                   rotated,
                   "--dry-run");
       restoreAfterOneRotation =
-          new CommandRunner(variables(cluster))
+          new CommandRunner(cluster.variables())
               .answer(keys("first", "second"), "restore", rotated, "--decrypt", "--dry-run");
       cluster.admin().delete(ENTITY);
       pauseChosenAtThePrompt = recoverWithYes(cluster, ENTITY, "--snapshot=" + rotated);
@@ -82,14 +86,14 @@ final class StaticSealIT {
       rotate(cluster, "third");
       diffAfterTwoRotations = diff(cluster, rotated, "first", "third", "second");
       undoAfterTwoRotations =
-          new CommandRunner(variables(cluster))
+          new CommandRunner(cluster.variables())
               .answer(keys("first", "third", "second"), "undo", rotated, "--dry-run");
       new BaoSetup(cluster.admin()).enableAuth("userpass", "later");
       cluster.admin().post("sys/rotate/root");
       withNewRootKey = cluster.admin().snapshot(folder.resolve("new-root.snap")).toString();
     }
 
-    withRecoveryKeys = LocalCluster.start(Product.OPENBAO, 1, "first");
+    withRecoveryKeys = LocalCluster.builder().product(Product.OPENBAO).autoUnseal("first").start();
     beforeRotation = withRecoveryKeys.admin().snapshot(folder.resolve("first.snap")).toString();
     rotate(withRecoveryKeys, "second");
     new BaoSetup(withRecoveryKeys.admin()).kv("kv");
@@ -164,8 +168,9 @@ final class StaticSealIT {
   @ParameterizedTest
   @ValueSource(strings = {"first", "other"})
   void restoreWarnsOfTwoKeysBeforeItsFirstQuestion(String targetKey) {
-    try (LocalCluster target = LocalCluster.start(Product.OPENBAO, 1, targetKey)) {
-      TestCommandLine cli = TestCommandLine.onTerminal(variables(target));
+    try (LocalCluster target =
+        LocalCluster.builder().product(Product.OPENBAO).autoUnseal(targetKey).start()) {
+      TestCommandLine cli = TestCommandLine.onTerminal(target.variables());
       List<String> warningsAtQuestion = new ArrayList<>();
       cli.when("Is that cluster still running?", () -> warningsAtQuestion.add(cli.err()));
 
@@ -177,8 +182,9 @@ final class StaticSealIT {
 
   @Test
   void copyNamesTheWayOut() {
-    try (LocalCluster copy = LocalCluster.start(Product.OPENBAO, 1, "copy")) {
-      CommandRunner cli = new CommandRunner(variables(copy));
+    try (LocalCluster copy =
+        LocalCluster.builder().product(Product.OPENBAO).autoUnseal("copy").start()) {
+      CommandRunner cli = new CommandRunner(copy.variables());
       List<String> all = keys("first", "second", "copy");
       succeed(cli.answer(all, "restore", rotated, "--copy", "--no-backup", "--confirm=127.0.0.1"));
       copy.admin().delete("sys/auth/lost");
@@ -240,7 +246,7 @@ final class StaticSealIT {
    * Enters both keys on a terminal, answers the first question with yes, and returns the output.
    */
   private static String recoverWithYes(LocalCluster cluster, String path, String option) {
-    TestCommandLine cli = TestCommandLine.onTerminal(variables(cluster));
+    TestCommandLine cli = TestCommandLine.onTerminal(cluster.variables());
     cli.run(
         List.of(LocalNode.sealKey("first"), LocalNode.sealKey("second"), "y"),
         "recover",
@@ -251,7 +257,7 @@ final class StaticSealIT {
 
   private static Result diff(LocalCluster cluster, String snapshot, String... keyIds) {
     cluster.leader();
-    return new CommandRunner(variables(cluster)).answer(keys(keyIds), "diff", snapshot);
+    return new CommandRunner(cluster.variables()).answer(keys(keyIds), "diff", snapshot);
   }
 
   private static void rotate(LocalCluster cluster, String key) {
@@ -266,13 +272,5 @@ final class StaticSealIT {
 
   private static List<String> keys(String... ids) {
     return Stream.of(ids).map(LocalNode::sealKey).toList();
-  }
-
-  private static Map<String, String> variables(LocalCluster cluster) {
-    return Map.of(
-        "VAULT_ADDR", cluster.vaultAddress(),
-        "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
-        "VAULT_TOKEN", cluster.keys().rootToken());
   }
 }

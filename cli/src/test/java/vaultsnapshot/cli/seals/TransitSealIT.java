@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,11 +46,12 @@ final class TransitSealIT {
 
   @BeforeAll
   static void start() {
-    unsealer = LocalCluster.start(Product.OPENBAO, 1);
+    unsealer = LocalCluster.builder().product(Product.OPENBAO).start();
     unsealer.admin().post("sys/mounts/team/seals", Json.of("type", "transit"));
     unsealer.admin().post("team/seals/keys/old");
     unsealer.admin().post("team/seals/keys/new");
-    variables(unsealer)
+    unsealer
+        .variables()
         .forEach((name, value) -> TRANSIT.put(name.replace("VAULT_", PREFIX), value));
     TRANSIT.put(PREFIX + "MOUNT_PATH", "team/seals/");
     old = sealedBy(Product.VAULT, TRANSIT, "old");
@@ -128,7 +128,11 @@ final class TransitSealIT {
     JsonArray seals = new JsonArray();
     seals.add(Json.of("transit", first));
     try (LocalCluster cluster =
-        LocalCluster.start(Product.OPENBAO, 1, node -> node.add("seal", seals), "old")) {
+        LocalCluster.builder()
+            .product(Product.OPENBAO)
+            .autoUnseal("old")
+            .configure(node -> node.add("seal", seals))
+            .start()) {
       new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
       String before = cluster.admin().snapshot(history.resolve("before.snap")).toString();
       new KvStore(cluster.admin(), "kv").delete("db");
@@ -318,8 +322,11 @@ final class TransitSealIT {
   }
 
   private static LocalCluster sealedBy(Product product, Map<String, String> transit, String key) {
-    return LocalCluster.start(
-        product, 1, node -> node.add("seal", Json.of("transit", seal(transit, key))), key);
+    return LocalCluster.builder()
+        .product(product)
+        .autoUnseal(key)
+        .configure(node -> node.add("seal", Json.of("transit", seal(transit, key))))
+        .start();
   }
 
   private static JsonObject seal(Map<String, String> transit, String key) {
@@ -332,17 +339,9 @@ final class TransitSealIT {
   }
 
   private static CommandRunner cli(LocalCluster cluster, Map<String, String> transit, String keys) {
-    Map<String, String> all = new HashMap<>(variables(cluster));
+    Map<String, String> all = new HashMap<>(cluster.variables());
     all.putAll(transit);
     all.put(PREFIX + "KEY_NAME", keys);
     return new CommandRunner(all);
-  }
-
-  private static Map<String, String> variables(LocalCluster cluster) {
-    return Map.of(
-        "VAULT_ADDR", cluster.vaultAddress(),
-        "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
-        "VAULT_TOKEN", cluster.keys().rootToken());
   }
 }

@@ -68,9 +68,10 @@ final class AlteredSnapshotsIT {
 
   @BeforeAll
   static void start() throws IOException {
-    production = LocalCluster.start(Product.VAULT, 1, "altered-production");
-    empty = LocalCluster.start(Product.VAULT, 1, "altered-production");
-    other = LocalCluster.start(Product.VAULT, 1, "altered-other");
+    production =
+        LocalCluster.builder().product(Product.VAULT).autoUnseal("altered-production").start();
+    empty = LocalCluster.builder().product(Product.VAULT).autoUnseal("altered-production").start();
+    other = LocalCluster.builder().product(Product.VAULT).autoUnseal("altered-other").start();
     new BaoSetup(other.admin()).kv("kv").write("db", Map.of("password", "planted"));
     ofOtherCluster = other.admin().snapshot(folder.resolve("other.snap"));
 
@@ -356,14 +357,7 @@ final class AlteredSnapshotsIT {
   private Map<String, String> variables(LocalCluster cluster) {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(bucket);
-    all.put("VAULT_ADDR", cluster.vaultAddress());
-    all.put(
-        "VAULT_CACERT",
-        cluster
-            .ca()
-            .writePem(folder.resolve(cluster.leader().address().getPort() + ".pem"))
-            .toString());
-    all.put("VAULT_TOKEN", cluster.keys().rootToken());
+    all.putAll(cluster.variables());
     return all;
   }
 

@@ -99,12 +99,8 @@ final class HistoryIT {
   @BeforeEach
   void configure() {
     LocalAws.shared().createBucket(bucket);
-    variables.putAll(
-        Map.of(
-            "VAULT_ADDR", cluster.vaultAddress(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken(),
-            "PATH", Product.chosen().program().getParent() + ":" + System.getenv("PATH")));
+    variables.putAll(cluster.variables());
+    variables.put("PATH", Product.chosen().program().getParent() + ":" + System.getenv("PATH"));
   }
 
   @ParameterizedTest
@@ -280,17 +276,13 @@ final class HistoryIT {
   @Test
   void searchSkipsAClusterWithTheSameSealKey() throws IOException {
     storage = Storage.DIRECTORY;
-    try (LocalCluster staging = LocalCluster.start(1, "shared");
-        LocalCluster production = LocalCluster.start(1, "shared")) {
+    try (LocalCluster staging = LocalCluster.builder().autoUnseal("shared").start();
+        LocalCluster production = LocalCluster.builder().autoUnseal("shared").start()) {
       new BaoSetup(staging.admin()).kv("secret").write(own, SECRET);
       KvStore target = new BaoSetup(production.admin()).kv("secret");
       store("staging.snap", dated(snapshot(staging.admin()), ago(2)));
       store("production.snap", dated(snapshot(production.admin()), ago(1)));
-      variables.putAll(
-          Map.of(
-              "VAULT_ADDR", production.vaultAddress(),
-              "VAULT_CACERT", production.ca().writePem(folder.resolve("other.pem")).toString(),
-              "VAULT_TOKEN", production.keys().rootToken()));
+      variables.putAll(production.variables());
       List<String> input = new ArrayList<>(List.of("yes", "yes"));
       if (Product.chosen() == Product.OPENBAO) {
         input.addFirst(LocalNode.sealKey("shared"));

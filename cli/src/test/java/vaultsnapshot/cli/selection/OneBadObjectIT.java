@@ -96,9 +96,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
 
   @BeforeEach
   void fill() throws Exception {
-    variables.put("VAULT_ADDR", cluster.vaultAddress());
-    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    variables.putAll(cluster.variables());
     Instant noon = ago(40 * DAY).truncatedTo(ChronoUnit.DAYS).plus(Duration.ofHours(12));
     List<SnapshotName> day = new ArrayList<>();
     for (int hour = 0; hour < 4; hour++) {

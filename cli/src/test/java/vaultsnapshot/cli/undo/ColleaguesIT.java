@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +144,8 @@ final class ColleaguesIT {
         .satisfies(note ->
             assertThat(note.values()).hasSize(1 + (int) note.number(0)).hasSizeGreaterThan(2));
     assertThat(plan.codes("secret/fields/once")).doesNotContain(SideEffect.REVERTS_WRITES);
-    assertThat(output(script("recover secret/app/ --dry-run --snapshot " + start), 0))
+    assertThat(
+            script("recover secret/app/ --dry-run --snapshot " + start).assertExitCode(0).output())
         .doesNotContain("writes are reverted");
   }
 
@@ -182,7 +182,7 @@ final class ColleaguesIT {
   void secretThatWasEditedTwiceOutsideTheTimesIsNoConflict() {
     Result result = atPrompt("undo %s %s --path secret/twice/".formatted(start, end), HOST);
 
-    assertThat(output(result, 0))
+    assertThat(result.assertExitCode(0).output())
         .containsPattern("only written outside your times \\(20")
         .doesNotContain("anyway");
     assertThat(result.out().lines().toList().getLast()).contains("Undone.", "secret/twice/other");
@@ -205,26 +205,29 @@ final class ColleaguesIT {
   void scriptStopsBeforeRevertingAnEarlierWrite(String folder, int choice, String expected) {
     assertThat(JsonPlan.of(script(undoInScript(folder) + " --dry-run --json"), 2).changes())
         .hasSize(2);
-    String refusal = output(script(undoInScript(folder)), 2);
+    String refusal = script(undoInScript(folder)).assertExitCode(2).output();
     assertThat(valuesIn(folder)).containsExactly("wrong", "earlier");
 
-    output(script(advice(refusal, choice)), 0);
+    script(advice(refusal, choice)).assertExitCode(0);
 
     assertThat(valuesIn(folder)).containsExactly("right", expected);
   }
 
   @Test
   void commandForAnOverrunEndTimeKeepsALaterWrite() {
-    String refusal = output(script(undoInScript("overrun").replace(nextBackup, end.toString())), 2);
+    String refusal =
+        script(undoInScript("overrun").replace(nextBackup, end.toString()))
+            .assertExitCode(2)
+            .output();
 
-    output(script(advice(refusal, 0)), 0);
+    script(advice(refusal, 0)).assertExitCode(0);
 
     assertThat(valuesIn("overrun")).containsExactly("right", "later");
   }
 
   @Test
   void rowSaysIfOneOfItsWritesWasOutsideTheTimes() {
-    assertThat(output(script(undoInScript("both") + " --dry-run"), 0))
+    assertThat(script(undoInScript("both") + " --dry-run").assertExitCode(0).output())
         .contains("also reverts what was written before");
   }
 
@@ -232,8 +235,8 @@ final class ColleaguesIT {
   void reviewedPlanMayRevertAnEarlierWrite() {
     Path file = vault.file("plan.json");
 
-    output(script(undoInScript("saved") + " --out " + file), 0);
-    output(script("undo --plan %s --confirm %s".formatted(file, HOST)), 0);
+    script(undoInScript("saved") + " --out " + file).assertExitCode(0);
+    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(0);
 
     assertThat(valuesIn("saved")).containsExactly("right", "right");
   }

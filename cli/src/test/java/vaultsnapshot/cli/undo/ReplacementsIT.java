@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -66,21 +65,22 @@ final class ReplacementsIT {
             "apps", "kv2", () -> vault.write("apps/data/db", "{'data':{'a':'placeholder'}}"));
     vault.write("apps/data/db", "{'data':{'a':'later'}}");
 
-    String conflict = output(vault.undo(incident), 3);
+    String conflict = vault.undo(incident).assertExitCode(3).output();
     assertThat(conflict).contains("later changes to apps/db");
     assertThat(vault.read("apps/data/db").toString()).contains("later");
 
     List<PrintedCommand> advice = PrintedCommand.allIn(conflict);
-    assertThat(output(vault.paste(advice.getFirst(), "--yes"), 0)).contains("No downtime");
+    assertThat(vault.paste(advice.getFirst(), "--yes").assertExitCode(0).output())
+        .contains("No downtime");
     assertThat(vault.read("apps/data/db").toString()).contains("later");
     assertThat(vault.read("apps/data/mail").toString()).contains("old");
 
     String withLaterPassword = vault.snapshot();
-    assertThat(output(vault.paste(advice.get(1), CONFIRM), 0))
+    assertThat(vault.paste(advice.get(1), CONFIRM).assertExitCode(0).output())
         .contains("current items here: db, mail");
     assertThat(vault.read("apps/data/db").toString()).contains("old");
     assertThat(vault.read("apps-replaced/data/db").toString()).contains("later");
-    assertThat(output(vault.recover(withLaterPassword, "apps/db"), 0))
+    assertThat(vault.recover(withLaterPassword, "apps/db").assertExitCode(0).output())
         .contains("has moved to apps-replaced/");
   }
 
@@ -93,9 +93,9 @@ final class ReplacementsIT {
     String[] incident =
         replaceMount(type, type, () -> vault.write(secret, "{'data':{'a':'placeholder'}}"));
     String file = vault.file(type + ".json").toString();
-    output(vault.undo(incident[0], "--out", file), 0);
+    vault.undo(incident[0], "--out", file).assertExitCode(0);
     vault.read(secret);
-    output(vault.undo("--plan", file, "--dry-run"), 0);
+    vault.undo("--plan", file, "--dry-run").assertExitCode(0);
 
     vault.write(secret, "{'data':{'a':'later'}}");
 
@@ -128,7 +128,7 @@ final class ReplacementsIT {
 
     assertThat(plan.notes(change + "/"))
         .containsExactly(MergeSkipReason.NEW_MOUNT_EDITED.about(key));
-    assertThat(PrintedCommand.allIn(output(vault.undo(incident), 3)))
+    assertThat(PrintedCommand.allIn(vault.undo(incident).assertExitCode(3).output()))
         .allMatch(command -> command.arguments().getFirst().equals("undo"))
         .isNotEmpty();
   }
@@ -147,7 +147,7 @@ final class ReplacementsIT {
               vault.write("brief/data/token", "{'data':{'a':'b'}}");
             });
     Waiting.until("the expiry", Duration.ofMinutes(1), () -> !vault.has("brief/data/token"));
-    output(vault.undo(incident[0], incident[1], "--dry-run"), 0);
+    vault.undo(incident[0], incident[1], "--dry-run").assertExitCode(0);
 
     vault.delete("brief/data/db");
 
@@ -172,11 +172,11 @@ final class ReplacementsIT {
     vault.read("pki/crl/rotate");
 
     String file = vault.file("pki.json").toString();
-    assertThat(output(vault.undo(incident[0], incident[1], "--out", file), 0))
+    assertThat(vault.undo(incident[0], incident[1], "--out", file).assertExitCode(0).output())
         .contains("roles/web");
     vault.write("pki/issue/web", "{'common_name':'web'}");
     vault.read("pki/crl/rotate");
-    output(vault.undo("--plan", file, "--dry-run"), 0);
+    vault.undo("--plan", file, "--dry-run").assertExitCode(0);
   }
 
   @Test
@@ -191,8 +191,9 @@ final class ReplacementsIT {
                 IntStream.range(10, 22)
                     .forEach(number -> vault.write("many/s" + number, "{'a':'b'}")));
     String file = vault.file("many.json").toString();
-    assertThat(output(vault.undo(incident[0], "--out", file), 0)).contains("s19 (and 2 more)");
-    output(vault.undo("--plan", file, "--dry-run"), 0);
+    assertThat(vault.undo(incident[0], "--out", file).assertExitCode(0).output())
+        .contains("s19 (and 2 more)");
+    vault.undo("--plan", file, "--dry-run").assertExitCode(0);
 
     vault.write("many/unseen", "{'a':'b'}");
     JsonPlan refused = JsonPlan.of(vault.undo("--plan", file, "--json"), 3);
@@ -215,10 +216,14 @@ final class ReplacementsIT {
   void planNamesTheMemberWhoIsLockedOut() {
     String before = replaceGroup("dev");
     String path = "identity/group/name/dev";
-    String advice = output(vault.recover(before, path), 3);
+    String advice = vault.recover(before, path).assertExitCode(3).output();
     assertThat(mayRead("newcomer")).isTrue();
 
-    String replaced = output(vault.paste(PrintedCommand.allIn(advice).get(1), CONFIRM, "--yes"), 0);
+    String replaced =
+        vault
+            .paste(PrintedCommand.allIn(advice).get(1), CONFIRM, "--yes")
+            .assertExitCode(0)
+            .output();
 
     assertThat(replaced)
         .contains("members: -newcomer +bob", "policies: -new +old")
@@ -232,7 +237,7 @@ final class ReplacementsIT {
   void printedRenameKeepsBothGroups() throws Exception {
     String before = replaceGroup("ops");
     String path = "identity/group/name/ops";
-    String advice = output(vault.recover(before, path), 3);
+    String advice = vault.recover(before, path).assertExitCode(3).output();
     assertThat(advice).containsSubsequence("vault write", "--exact");
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.putAll(
@@ -242,7 +247,7 @@ final class ReplacementsIT {
 
     new Terminal(vault.file(""), variables)
         .run("vault() { \"$SERVER\" \"$@\"; }\n" + rename, _ -> "");
-    output(vault.recover(before, path), 0);
+    vault.recover(before, path).assertExitCode(0);
 
     assertThat(List.of("newcomer", "bob")).allMatch(ReplacementsIT::mayRead);
     vault.delete(path, path + "-new");
@@ -264,8 +269,12 @@ final class ReplacementsIT {
         .forEach(group -> vault.identity("group", group, "{'member_entity_ids':'%s'}", successor));
     String file = vault.file("entity.json").toString();
 
-    output(vault.undo(before, "--out", file), 0);
-    String shown = output(vault.run(new TestCommandLine(Map.of()), List.of(), "show", file), 0);
+    vault.undo(before, "--out", file).assertExitCode(0);
+    String shown =
+        vault
+            .run(new TestCommandLine(Map.of()), List.of(), "show", file)
+            .assertExitCode(0)
+            .output();
 
     assertThat(shown)
         .containsPattern("aliases: -\\S*cy2[^+\n]*(;|\n)")

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.time.Duration;
@@ -49,7 +48,9 @@ final class RoutineWorkIT {
     database = PostgresServer.start();
     vault =
         new OperatedCluster(
-            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+            LocalCluster.builder()
+                .configure(node -> node.addProperty("raw_storage_endpoint", true))
+                .start());
     vault.write(POLICY, "{'policy':'# app'}");
     work = new RoutineWork(vault);
     List<Runnable> steps = new ArrayList<>(work.prepare(database));
@@ -65,7 +66,10 @@ final class RoutineWorkIT {
   private static String undoWithoutConfirmation(String from, String to, String... options) {
     String[] arguments =
         Stream.concat(Stream.of("undo", from, to), Stream.of(options)).toArray(String[]::new);
-    return output(vault.run(new TestCommandLine(vault.variables()), List.of(), arguments), 0);
+    return vault
+        .run(new TestCommandLine(vault.variables()), List.of(), arguments)
+        .assertExitCode(0)
+        .output();
   }
 
   @Test
@@ -80,7 +84,7 @@ final class RoutineWorkIT {
     String to = vault.snapshot();
     undoWithoutConfirmation(routine[0], to, "--exclude", POLICY);
 
-    assertThat(output(vault.undo(routine[0], to), 0))
+    assertThat(vault.undo(routine[0], to).assertExitCode(0).output())
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
 
     assertThat(vault.diff(to)).containsExactly("+ " + POLICY);
@@ -115,10 +119,10 @@ final class RoutineWorkIT {
               () -> Collections.disjoint(leaked, publishedKeys()));
         });
 
-    String output = output(vault.undo(incident[0], incident[1], "--path", key), 0);
+    String output = vault.undo(incident[0], incident[1], "--path", key).assertExitCode(0).output();
 
     assertThat(publishedKeys()).doesNotContainAnyElementsOf(leaked);
-    output(OperatorSteps.runSuggested(vault, output, "--old-credentials"), 0);
+    OperatorSteps.runSuggested(vault, output, "--old-credentials").assertExitCode(0);
     assertThat(publishedKeys()).containsAll(leaked);
   }
 
@@ -140,7 +144,7 @@ final class RoutineWorkIT {
     Waiting.until(
         "the old lifetime's end", Duration.ofSeconds(10), () -> Instant.now().isAfter(expired));
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(vault.read("brief/metadata/db").get("versions")).isEqualTo(versions);
   }
@@ -152,11 +156,11 @@ final class RoutineWorkIT {
     vault.write(policy, "{'policy':'# mine'}");
     String[] incident = vault.around(() -> vault.delete(policy));
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
     assertThat(vault.has(policy)).isTrue();
 
     vault.delete(policy);
-    output(vault.recover(incident[0], policy), 0);
+    vault.recover(incident[0], policy).assertExitCode(0);
     assertThat(vault.has(policy)).isTrue();
   }
 }

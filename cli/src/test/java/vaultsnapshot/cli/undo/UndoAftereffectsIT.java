@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +60,8 @@ final class UndoAftereffectsIT {
     assertThat(plan.codes("pki/issuer/ca")).contains(SideEffect.REBUILDS_CRL);
     assertThat(plan.status()).isEqualTo("complete");
     assertThat(vault.read("pki/issuer/ca/crl", "crl")).contains("BEGIN X509 CRL");
-    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
+    assertThat(vault.undo(incident).assertExitCode(0).output())
+        .contains("There is nothing to undo");
   }
 
   @Test
@@ -85,7 +85,8 @@ final class UndoAftereffectsIT {
 
       assertThat(database.accepts("fixed", vault.read("database/static-creds/fixed", "password")))
           .isTrue();
-      assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
+      assertThat(vault.undo(incident).assertExitCode(0).output())
+          .contains("There is nothing to undo");
       vault.delete("sys/mounts/database");
     }
   }
@@ -104,13 +105,13 @@ final class UndoAftereffectsIT {
           vault.write("transit/keys/k/trim", "{'min_available_version':2}");
         });
 
-    String output = output(vault.undo(incident), 3);
+    String output = vault.undo(incident).assertExitCode(3).output();
 
     assertThat(output).contains("Not everything is undone: 1 conflict.");
     assertThat(vault.read("transit/keys/k", "deletion_allowed")).isEqualTo("false");
-    output(vault.follow(output), 0);
+    vault.follow(output).assertExitCode(0);
     vault.write("transit/decrypt/k-untrimmed", "{'ciphertext':'%s'}", old);
-    assertThat(output(vault.undo(incident), 3)).contains("Nothing was changed");
+    assertThat(vault.undo(incident).assertExitCode(3).output()).contains("Nothing was changed");
   }
 
   @Test
@@ -131,7 +132,8 @@ final class UndoAftereffectsIT {
     assertThat(List.of(endOf("brief", "during"), endOf("brief", "later"))).containsOnly("");
     assertThat(endOf("brief", "own")).isNotEmpty();
     assertThat(vault.has("brief/data/deleted")).isFalse();
-    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
+    assertThat(vault.undo(incident).assertExitCode(0).output())
+        .contains("There is nothing to undo");
   }
 
   @Test
@@ -143,7 +145,7 @@ final class UndoAftereffectsIT {
     vault.write("gone/data/db", VALUE, "later");
     Waiting.until("the expiry", Duration.ofSeconds(10), () -> !vault.has("gone/data/db"));
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(vault.read("gone/data/db").toString()).contains("later");
   }
@@ -155,11 +157,11 @@ final class UndoAftereffectsIT {
     String[] incident = vault.around(() -> vault.write("few/config", "{'max_versions':2}"));
     vault.write("few/data/db", VALUE, "later");
 
-    String output = output(vault.undo(incident), 0);
+    String output = vault.undo(incident).assertExitCode(0).output();
 
     assertThat(output)
         .contains("removed older versions (1, 2)", "Older versions of 1 secret are still missing");
-    assertThat(output(vault.follow(output), 0)).contains("second");
+    assertThat(vault.follow(output).assertExitCode(0).output()).contains("second");
   }
 
   @Test

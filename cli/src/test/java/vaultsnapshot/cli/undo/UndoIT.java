@@ -2,7 +2,6 @@ package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +79,7 @@ final class UndoIT {
             "--paths",
             lines.toString());
 
-    assertThat(output(result, 0)).doesNotContain("Pausing");
+    assertThat(result.assertExitCode(0).output()).doesNotContain("Pausing");
     assertThat(names).map(UndoIT::valueOf).containsExactly("old", "old", "new", "old", "new");
   }
 
@@ -90,7 +89,10 @@ final class UndoIT {
     Incident incident = change(List.of("typo/kept"));
 
     assertThat(
-            output(vault.undo(incident.from(), incident.to(), "--exclude", "secret/typo/kpet"), 2))
+            vault
+                .undo(incident.from(), incident.to(), "--exclude", "secret/typo/kpet")
+                .assertExitCode(2)
+                .output())
         .contains("nothing has changed at secret/typo/kpet");
     assertThat(valueOf("typo/kept")).isEqualTo("new");
   }
@@ -101,7 +103,11 @@ final class UndoIT {
     Incident incident = change(List.of("unconfirmed"));
     TestCommandLine cli = new TestCommandLine(vault.variables());
 
-    assertThat(output(vault.run(cli, List.of("yes"), "undo", incident.from(), incident.to()), 2))
+    assertThat(
+            vault
+                .run(cli, List.of("yes"), "undo", incident.from(), incident.to())
+                .assertExitCode(2)
+                .output())
         .contains("--confirm");
     assertThat(valueOf("unconfirmed")).isEqualTo("new");
   }
@@ -115,7 +121,11 @@ final class UndoIT {
     vault.write(group, "{'policies':'a,b'}");
     Path line = Files.writeString(vault.file("group.txt"), "~ " + group + "\n");
 
-    assertThat(output(vault.undo(from, vault.snapshot(), "--paths", line.toString()), 0))
+    assertThat(
+            vault
+                .undo(from, vault.snapshot(), "--paths", line.toString())
+                .assertExitCode(0)
+                .output())
         .doesNotContain("Pausing");
     assertThat(Json.texts(vault.read(group), "policies")).containsExactly("a");
   }
@@ -139,7 +149,7 @@ final class UndoIT {
     vault.logIn("auth/one/login/new", PASSWORD);
     String to = vault.snapshot();
 
-    assertThat(output(vault.undo(from, to), 3))
+    assertThat(vault.undo(from, to).assertExitCode(3).output())
         .contains(
             "Either command revokes its tokens (currently 1)",
             "vault auth disable one/",
@@ -148,7 +158,7 @@ final class UndoIT {
 
     vault.delete("sys/auth/one");
     vault.move("auth/two", "auth/two-replaced");
-    output(vault.undo(from, to), 0);
+    vault.undo(from, to).assertExitCode(0);
     List.of("one", "two").forEach(method -> vault.logIn("auth/" + method + "/login/old", PASSWORD));
     assertThat(vault.read("sys/quotas/rate-limit/one", "path")).isEqualTo("auth/one/");
   }
@@ -245,7 +255,7 @@ final class UndoIT {
 
     Result result = vault.run(cli, List.of(), "undo", from, "--confirm", "127.0.0.1");
 
-    assertThat(output(result, 3))
+    assertThat(result.assertExitCode(3).output())
         .containsSubsequence("Comparing the cluster", "Conflicts", "busy/raced")
         .doesNotContain("Undone.");
   }

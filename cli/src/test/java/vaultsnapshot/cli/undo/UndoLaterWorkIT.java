@@ -2,7 +2,6 @@ package vaultsnapshot.cli.undo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -84,7 +83,7 @@ final class UndoLaterWorkIT {
     String[] incident = around(() -> vault.write(role, "{'token_policies':'web,admin'}"));
     vault.write(role, "{'token_ttl':90}");
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(list(role, "token_policies")).containsExactly("web");
     assertThat(vault.read(role, "token_ttl")).isEqualTo("90");
@@ -98,7 +97,7 @@ final class UndoLaterWorkIT {
         around(() -> vault.write("identity/group/name/team", "{'policies':'admin'}"));
     vault.delete("identity/entity/name/leaves");
 
-    assertThat(output(vault.undo(incident), 0)).doesNotContain("Pausing");
+    assertThat(vault.undo(incident).assertExitCode(0).output()).doesNotContain("Pausing");
 
     assertThat(list("identity/group/name/team", "policies")).isEmpty();
   }
@@ -113,12 +112,12 @@ final class UndoLaterWorkIT {
     String later =
         vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
 
-    String output = output(vault.undo(incident), 3);
+    String output = vault.undo(incident).assertExitCode(3).output();
 
     assertThat(output)
         .containsSubsequence("Conflicts", "transit/keys/k", "--exclude transit/keys/k");
-    output(vault.undo(with(incident, "--exclude", "transit/keys/k")), 0);
-    output(takeBackAnyway(output), 0);
+    vault.undo(with(incident, "--exclude", "transit/keys/k")).assertExitCode(0);
+    takeBackAnyway(output).assertExitCode(0);
     vault.write("transit/decrypt/k", "{'ciphertext':'%s'}", old);
     vault.write("transit/decrypt/k-replaced", "{'ciphertext':'%s'}", later);
   }
@@ -130,7 +129,7 @@ final class UndoLaterWorkIT {
     String[] incident = around(() -> vault.delete("sys/mounts/lost"));
     vault.enable("lost", "kv2");
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(vault.read("lost/data/db").toString()).contains("old");
   }
@@ -170,14 +169,14 @@ final class UndoLaterWorkIT {
         });
     vault.write("pay/app/db", "{'a':'later'}");
 
-    output(vault.undo(with(incident, "--path", "pay/app/")), 3);
+    vault.undo(with(incident, "--path", "pay/app/")).assertExitCode(3);
     assertThat(vault.read("pay/app/db", "a")).isEqualTo("later");
-    output(vault.undo(incident[0], "--path", "pay/app/"), 0);
+    vault.undo(incident[0], "--path", "pay/app/").assertExitCode(0);
 
     assertThat(vault.read("pay/app/db", "a")).isEqualTo("old");
     assertThat(vault.read("pay-replaced/app/db", "a")).isEqualTo("later");
     assertThat(vault.has("pay/other")).isFalse();
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
     assertThat(vault.read("pay/other", "a")).isEqualTo("old");
   }
 
@@ -192,7 +191,9 @@ final class UndoLaterWorkIT {
         vault.write("pki/issue/web", "{'common_name':'a'}").get("serial_number").getAsString();
     vault.write("pki/revoke", "{'serial_number':'%s'}", serial);
 
-    output(vault.undo(around(() -> vault.delete("sys/mounts/pki"), "--path", "pki/roles/web")), 0);
+    vault
+        .undo(around(() -> vault.delete("sys/mounts/pki"), "--path", "pki/roles/web"))
+        .assertExitCode(0);
 
     assertThat(vault.read("pki/cert/" + serial, "revocation_time")).isNotEqualTo("0");
     assertThat(vault.admin().list("pki/roles")).containsExactly("web");
@@ -251,7 +252,7 @@ final class UndoLaterWorkIT {
     Result result =
         vault.run(cli, List.of(), with(new String[] {"undo", "--confirm", "127.0.0.1"}, incident));
 
-    assertThat(output(result, 3))
+    assertThat(result.assertExitCode(3).output())
         .contains("Plan: 5 to update.", "Not everything is undone: 5 conflicts");
     assertThat(
             List.of(
@@ -270,7 +271,7 @@ final class UndoLaterWorkIT {
     String[] incident = around(() -> vault.write("secret/config", "{'max_versions':3}"));
     vault.write("secret/data/config", "{'data':{'a':'later'}}");
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(vault.read("secret/config", "max_versions")).isEqualTo("0");
     assertThat(vault.read("secret/data/config").toString()).contains("later");
@@ -293,10 +294,9 @@ final class UndoLaterWorkIT {
     String bob = vault.identity("entity", "bob", "{}");
     vault.identity("group", "excluded", "{'member_entity_ids':'%s'}", bob);
 
-    output(
-        vault.undo(
-            around(() -> vault.delete("identity/entity/name/bob"), "--exclude", "identity/group")),
-        0);
+    vault
+        .undo(around(() -> vault.delete("identity/entity/name/bob"), "--exclude", "identity/group"))
+        .assertExitCode(0);
 
     assertThat(vault.id("entity", "bob")).isEqualTo(bob);
     assertThat(list("identity/group/name/excluded", "member_entity_ids")).isEmpty();
@@ -314,7 +314,7 @@ final class UndoLaterWorkIT {
     String[] incident = around(() -> vault.delete("identity/group/name/ops"));
     vault.delete("identity/entity/name/left");
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(list("identity/group/name/ops", "member_entity_ids")).containsExactly(stays);
   }
@@ -344,7 +344,7 @@ final class UndoLaterWorkIT {
           .contains(Problem.ACCOUNT_KEPT.note("username"));
       vault.write("database/reset/main", "{}");
 
-      output(takeBackAnyway(result.err()), 0);
+      takeBackAnyway(result.err()).assertExitCode(0);
       assertThat(vault.read(config).toString()).contains("\"one\"");
       vault.write("database/reset/main", "{}");
     }
@@ -355,7 +355,7 @@ final class UndoLaterWorkIT {
     vault.enable("limited", "kv1");
     vault.write("sys/quotas/rate-limit/limited", "{'path':'limited/','rate':900}");
 
-    output(vault.undo(around(() -> vault.move("limited", "elsewhere"))), 0);
+    vault.undo(around(() -> vault.move("limited", "elsewhere"))).assertExitCode(0);
 
     LocalNode node = vault.cluster().leader();
     node.kill();
@@ -371,14 +371,14 @@ final class UndoLaterWorkIT {
     engines.forEach(path -> vault.enable(path, "kv1"));
     engines.forEach(path -> vault.write(path + "/name", "{'a':'%s'}", path));
 
-    output(
-        vault.undo(
+    vault
+        .undo(
             around(() -> {
               vault.move("left", "between");
               vault.move("right", "left");
               vault.move("between", "right");
-            })),
-        0);
+            }))
+        .assertExitCode(0);
 
     assertThat(engines)
         .allSatisfy(path -> assertThat(vault.read(path + "/name", "a")).isEqualTo(path));
@@ -400,7 +400,7 @@ final class UndoLaterWorkIT {
     assertThat(plan.codes(user)).contains(MergeSkipReason.KEPT_CREDENTIALS);
     assertThat(result.err())
         .containsSubsequence("Undone.", "passwords or keys of 1 item weren't reverted");
-    output(vault.undo(with(incident, "--old-credentials", user)), 0);
+    vault.undo(with(incident, "--old-credentials", user)).assertExitCode(0);
 
     assertThat(Json.texts(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))
         .contains("dev");
@@ -427,9 +427,10 @@ final class UndoLaterWorkIT {
 
     for (String own : List.of(token, child)) {
       assertThat(
-              output(
-                  vault.run(vault.withToken(own), List.of(), with(new String[] {"undo"}, incident)),
-                  3))
+              vault
+                  .run(vault.withToken(own), List.of(), with(new String[] {"undo"}, incident))
+                  .assertExitCode(3)
+                  .output())
           .contains("Moving or replacing auth/moved/ would revoke your own token");
     }
   }
@@ -452,9 +453,15 @@ final class UndoLaterWorkIT {
             .getAsString();
     String[] undo = with(new String[] {"undo"}, incident);
 
-    assertThat(output(vault.run(vault.withToken(token), List.of(), with(undo, "--dry-run")), 3))
+    assertThat(
+            vault
+                .run(vault.withToken(token), List.of(), with(undo, "--dry-run"))
+                .assertExitCode(3)
+                .output())
         .contains("batch token");
-    output(vault.run(vault.withToken(token), List.of(), with(undo, "--path", "sys/policies/")), 0);
+    vault
+        .run(vault.withToken(token), List.of(), with(undo, "--path", "sys/policies/"))
+        .assertExitCode(0);
   }
 
   @Test
@@ -467,12 +474,12 @@ final class UndoLaterWorkIT {
         around(() -> vault.delete("team/sys/policies/acl/inside", "auth/approle/role/outside"));
     vault.write("sys/namespaces/api-lock/lock/team", "{}");
 
-    assertThat(output(vault.undo(incident), 3))
+    assertThat(vault.undo(incident).assertExitCode(3).output())
         .containsSubsequence("team/sys/policies/acl/inside", "bao namespace unlock team");
 
     assertThat(vault.has("auth/approle/role/outside")).isTrue();
     vault.write("sys/namespaces/api-lock/unlock/team", "{}");
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
     assertThat(vault.has("team/sys/policies/acl/inside")).isTrue();
   }
 
@@ -494,9 +501,9 @@ final class UndoLaterWorkIT {
     String[] incident = around(() -> vault.write("odd/app", "{'a':'accident'}"));
     List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
 
-    String output = output(vault.undo(with(incident, "--path", "odd/")), 3);
+    String output = vault.undo(with(incident, "--path", "odd/")).assertExitCode(3).output();
     assertThat(output).contains("if you need them), add: --exclude odd/app\n");
-    output(takeBackAnyway(output), 0);
+    takeBackAnyway(output).assertExitCode(0);
     assertThat(Stream.of("odd/app", "odd/app/db").map(path -> vault.read(path, "a")))
         .containsExactly("old", "later");
   }
@@ -528,7 +535,7 @@ final class UndoLaterWorkIT {
           vault.write("expiring/data/db", value);
         });
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     assertThat(
             vault
@@ -537,7 +544,8 @@ final class UndoLaterWorkIT {
                 .get("deletion_time")
                 .getAsString())
         .isEmpty();
-    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
+    assertThat(vault.undo(incident).assertExitCode(0).output())
+        .contains("There is nothing to undo");
   }
 
   @Test
@@ -546,7 +554,7 @@ final class UndoLaterWorkIT {
     vault.write("partial/keys/urgent", "{}");
     vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
     String[] incident = around(() -> vault.delete("sys/mounts/partial"));
-    output(vault.undo(with(incident, "--path", "partial/keys/urgent")), 0);
+    vault.undo(with(incident, "--path", "partial/keys/urgent")).assertExitCode(0);
     vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
 
     JsonPlan plan = undo(incident, 3);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.time.Duration;
 import java.util.List;
@@ -59,14 +58,14 @@ final class UndoOnThreeNodesIT {
 
     beforeDryRun = vault.diff(from);
     dryRun = vault.undo(from, to, "--dry-run");
-    output(dryRun, 0);
+    dryRun.assertExitCode(0);
     afterDryRun = vault.diff(from);
 
     try (WritingClient writing = new WritingClient(vault.cluster(), "busy/client/")) {
       client = writing;
       result = vault.undo(from, to, "--json");
     }
-    output(result, 0);
+    result.assertExitCode(0);
   }
 
   private static void fill() {
@@ -173,7 +172,8 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void outputHasNoRoleId() {
-    assertThat(output(dryRun, 0) + output(result, 0)).doesNotContain(oldRoleIds);
+    assertThat(dryRun.assertExitCode(0).output() + result.assertExitCode(0).output())
+        .doesNotContain(oldRoleIds);
   }
 
   @Test
@@ -248,7 +248,7 @@ final class UndoOnThreeNodesIT {
     Result second = vault.undo(from, to, "--json");
 
     assertThat(JsonPlan.of(second, 0).changes()).isEmpty();
-    assertThat(output(second, 0))
+    assertThat(second.assertExitCode(0).output())
         .contains("There is nothing to undo")
         .doesNotContain("Pausing", "secret/wrong");
   }
@@ -262,7 +262,8 @@ final class UndoOnThreeNodesIT {
     vault.delete(
         "identity/entity/name/known", "identity/group/name/known", "identity/group/name/outside");
 
-    assertThat(output(vault.undo(before), 0)).doesNotContain("restart and unseal", "Restart");
+    assertThat(vault.undo(before).assertExitCode(0).output())
+        .doesNotContain("restart and unseal", "Restart");
 
     for (LocalNode node : vault.cluster().nodes()) {
       BaoApi api = node.api().withToken(vault.cluster().keys().rootToken());

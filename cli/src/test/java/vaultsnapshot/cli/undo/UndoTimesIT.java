@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,23 +77,23 @@ final class UndoTimesIT {
 
   @Test
   void scriptGetsTheCommandThatWorks() {
-    String output = output(run("undo 13:40 13:45 --confirm 127.0.0.1"), 2);
+    String output = run("undo 13:40 13:45 --confirm 127.0.0.1").assertExitCode(2).output();
 
     assertThat(vault.has("kv/db")).isFalse();
     assertThat(output)
         .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(
-            output(
-                run(output.replaceFirst("(?s).*run:\n  \\S+ \\S+ vault-snapshot ([^\n]*).*", "$1")),
-                0))
+            run(output.replaceFirst("(?s).*run:\n  \\S+ \\S+ vault-snapshot ([^\n]*).*", "$1"))
+                .assertExitCode(0)
+                .output())
         .contains("covers more time", "that no snapshot captured", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
 
   @Test
   void scriptsDryRunShowsThePlanThatOverrunsItsEndTime() {
-    assertThat(output(run("undo 13:40 13:45 --dry-run"), 2))
+    assertThat(run("undo 13:40 13:45 --dry-run").assertExitCode(2).output())
         .contains("+ kv/db", "cover a longer period", "No snapshot matches your end time");
 
     JsonPlan plan = JsonPlan.of(run("undo 13:40 13:45 --dry-run --json"), 2);
@@ -106,7 +105,7 @@ final class UndoTimesIT {
 
   @Test
   void fullHoursDoNotTakeBackTheGoodWorkBefore() {
-    assertThat(output(run("undo 13:00 14:00 --confirm 127.0.0.1"), 2))
+    assertThat(run("undo 13:00 14:00 --confirm 127.0.0.1").assertExitCode(2).output())
         .contains(
             "repeat your command with --dry-run",
             "over by 2025-12-24T13:23:00Z, and you want to revert every change from 2025-12-24T12:23:00Z");
@@ -146,7 +145,7 @@ final class UndoTimesIT {
   void runningClusterIsOfferedWithAWarning() {
     vault.write("kv/later", "{'a':'b'}");
 
-    assertThat(output(run("undo 13:40 15:45 --dry-run"), 2))
+    assertThat(run("undo 13:40 15:45 --dry-run").assertExitCode(2).output())
         .contains("including work done after the incident", "undo 2025-12-24T13:40Z --dry-run");
   }
 
@@ -159,12 +158,13 @@ final class UndoTimesIT {
 
   @Test
   void oneSnapshotForBothEndsIsAWrongArgument() {
-    assertThat(output(run("undo 13:23 13:23 --dry-run"), 2)).contains("select the same snapshot");
+    assertThat(run("undo 13:23 13:23 --dry-run").assertExitCode(2).output())
+        .contains("select the same snapshot");
   }
 
   @Test
   void diffNamesTheTimeThatItDoesNotCover() {
-    String output = output(run("diff 13:40 13:45"), 0);
+    String output = run("diff 13:40 13:45").assertExitCode(0).output();
 
     assertThat(output)
         .contains("between 2025-12-24T13:23:00Z and 2025-12-24T13:45:00Z aren't shown");
@@ -174,7 +174,7 @@ final class UndoTimesIT {
 
   @Test
   void recoverSuggestsThePathOfAnItemWithThatName() {
-    assertThat(output(run("recover policy/payments --dry-run"), 3))
+    assertThat(run("recover policy/payments --dry-run").assertExitCode(3).output())
         .contains("Did you mean sys/policies/acl/payments?");
   }
 
@@ -188,16 +188,17 @@ final class UndoTimesIT {
         "list --limit 1 --from @"
       })
   void ageOrLabelSelectsASnapshot(String command) {
-    assertThat(output(run(command.replace("@", "120m"), AT_15_40), 0)).contains("T132300Z.snap");
-    assertThat(output(run(command.replace("@", "before-upgrade")), 0))
+    assertThat(run(command.replace("@", "120m"), AT_15_40).assertExitCode(0).output())
+        .contains("T132300Z.snap");
+    assertThat(run(command.replace("@", "before-upgrade")).assertExitCode(0).output())
         .contains("2 snapshots have the label", "T120000Z-before-upgrade.snap");
-    assertThat(output(run(command.replace("@", "2025-12-24-upgrade")), 2))
+    assertThat(run(command.replace("@", "2025-12-24-upgrade")).assertExitCode(2).output())
         .contains("Unknown snapshot");
   }
 
   @Test
   void suggestedCommandHasNoAgeThatWouldDrift() {
-    assertThat(output(run("undo 120m 115m --dry-run", AT_15_40), 2))
+    assertThat(run("undo 120m 115m --dry-run", AT_15_40).assertExitCode(2).output())
         .containsPattern("undo 2025-12-24T13:4\\S+ prod/20251224T142300Z.snap --dry-run");
   }
 }

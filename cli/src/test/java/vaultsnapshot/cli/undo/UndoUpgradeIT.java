@@ -18,7 +18,8 @@ import vaultsnapshot.support.simulation.RandomWork;
 final class UndoUpgradeIT {
   @Test
   void onlyTheIncidentGoesBack() {
-    try (OperatedCluster vault = new OperatedCluster(LocalCluster.startOld())) {
+    try (OperatedCluster vault =
+        new OperatedCluster(LocalCluster.builder().oldestVersion().start())) {
       RandomWork work = new RandomWork(vault.admin(), 1);
       work.build();
       String[] incident =

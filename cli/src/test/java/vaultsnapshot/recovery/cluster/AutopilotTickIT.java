@@ -30,7 +30,8 @@ final class AutopilotTickIT {
   @Test
   void idleSingleNodeShowsItsTickToATokenWithTheDocumentedPolicy(@TempDir Path folder)
       throws Exception {
-    try (LocalCluster cluster = LocalCluster.startWithAutopilot(Product.VAULT, 1);
+    try (LocalCluster cluster =
+            LocalCluster.builder().product(Product.VAULT).withAutopilot().start();
         VaultClient client = connect(cluster, folder)) {
       String policy = Page.read("docs/outage/restore-hangs.md").blocks("hcl");
       cluster.admin().put("sys/policies/acl/tick", Json.of("policy", policy));
@@ -50,7 +51,8 @@ final class AutopilotTickIT {
 
   @Test
   void pollingDoesNotLeaveTheClientBlocked(@TempDir Path folder) throws Exception {
-    try (LocalCluster cluster = LocalCluster.startWithAutopilot(Product.VAULT, 1);
+    try (LocalCluster cluster =
+            LocalCluster.builder().product(Product.VAULT).withAutopilot().start();
         VaultClient client = connect(cluster, folder)) {
       VaultSession session =
           new VaultSession(
@@ -74,10 +76,7 @@ final class AutopilotTickIT {
   }
 
   private static VaultClient connect(LocalCluster cluster, Path folder) {
-    Map<String, String> variables =
-        Map.of(
-            "VAULT_ADDR", cluster.vaultAddress(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    Map<String, String> variables = cluster.variables();
     return new VaultClient(
         VaultVariables.settings(new Environment(variables, new Problems())),
         Instant.now().plusSeconds(300));

@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 
 import java.io.IOException;
@@ -72,8 +71,9 @@ final class ReactionIT {
 
   @BeforeAll
   static void start() throws IOException {
-    production = LocalCluster.start(Product.VAULT, 1, "reaction-production");
-    copy = LocalCluster.start(Product.VAULT, 1, "reaction-copy");
+    production =
+        LocalCluster.builder().product(Product.VAULT).autoUnseal("reaction-production").start();
+    copy = LocalCluster.builder().product(Product.VAULT).autoUnseal("reaction-copy").start();
     beforeCopying = copy.admin().snapshot(newFile());
     BaoSetup setup = new BaoSetup(production.admin());
     KvStore secrets = setup.kv("kv");
@@ -83,10 +83,9 @@ final class ReactionIT {
     genuine = production.admin().snapshot(newFile());
     secrets.write("db", Map.of("password", "new"));
     production.admin().delete(USER);
-    output(
-        new CommandRunner(accessTo(copy))
-            .run("restore", genuine.toString(), "--copy", "--no-backup", "--confirm=127.0.0.1"),
-        ExitCode.SUCCESS);
+    new CommandRunner(accessTo(copy))
+        .run("restore", genuine.toString(), "--copy", "--no-backup", "--confirm=127.0.0.1")
+        .assertExitCode(ExitCode.SUCCESS);
     ofCopy = copy.admin().snapshot(newFile());
     new KvStore(copy.admin(), "kv").write("db", Map.of("password", "new"));
 
@@ -227,11 +226,10 @@ final class ReactionIT {
       String address = "s3://%s/%s".formatted(variables.get("SNAPSHOT_BUCKET"), keyOf(1));
 
       assertThat(
-              output(
-                  new CommandLineProcess(folder, variables)
-                      .answer(
-                          List.of("n"), "recover", "kv/db", "--overwrite", "--snapshot", address),
-                  ExitCode.FAILED))
+              new CommandLineProcess(folder, variables)
+                  .answer(List.of("n"), "recover", "kv/db", "--overwrite", "--snapshot", address)
+                  .assertExitCode(ExitCode.FAILED)
+                  .output())
           .contains("couldn't be compared", QUESTION, "wasn't used");
     }
   }
@@ -263,8 +261,10 @@ final class ReactionIT {
   }
 
   private String run(int exitCode, String command, String... answers) {
-    return output(
-        new CommandRunner(variables).answer(List.of(answers), command.split(" ")), exitCode);
+    return new CommandRunner(variables)
+        .answer(List.of(answers), command.split(" "))
+        .assertExitCode(exitCode)
+        .output();
   }
 
   private String onTerminal(String command, String answer) {
@@ -274,11 +274,7 @@ final class ReactionIT {
   }
 
   private static Map<String, String> accessTo(LocalCluster cluster) {
-    Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
-    all.put("VAULT_ADDR", cluster.vaultAddress());
-    all.put("VAULT_CACERT", cluster.ca().writePem(newFile()).toString());
-    all.put("VAULT_TOKEN", cluster.keys().rootToken());
-    return all;
+    return cluster.variables(LocalAws.shared().environment());
   }
 
   private static Path newFile() {

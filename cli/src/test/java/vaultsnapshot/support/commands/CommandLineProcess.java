@@ -1,5 +1,7 @@
 package vaultsnapshot.support.commands;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -66,7 +68,18 @@ public final class CommandLineProcess {
   }
 
   /** The exit code and output of a run. */
-  public record Result(int exitCode, String out, String err) {}
+  public record Result(int exitCode, String out, String err) {
+    /** Returns standard output, followed by standard error. */
+    public String output() {
+      return out + err;
+    }
+
+    /** Fails with the command's output if it had another exit code. */
+    public Result assertExitCode(int expected) {
+      assertThat(exitCode).as(output()).isEqualTo(expected);
+      return this;
+    }
+  }
 
   public Result run(String... arguments) {
     return start(arguments).await();

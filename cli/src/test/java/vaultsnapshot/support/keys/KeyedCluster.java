@@ -59,19 +59,17 @@ public final class KeyedCluster implements AutoCloseable {
   public KeyedCluster(Unseal unseal, String keyName, Consumer<JsonObject> configuration) {
     sealKey = unseal == Unseal.AUTO ? Optional.of(keyName) : Optional.empty();
     server =
-        LocalCluster.start(
-            1,
-            node -> {
+        LocalCluster.builder()
+            .autoUnseal(sealKey.stream().toArray(String[]::new))
+            .configure(node -> {
               allowAdministration(node);
               configuration.accept(node);
-            },
-            sealKey.stream().toArray(String[]::new));
+            })
+            .start();
     shares =
         (sealKey.isPresent() ? server.keys().recoveryKeys() : server.keys().unsealKeys())
             .subList(0, 2);
-    variables.put("VAULT_ADDR", server.vaultAddress());
-    variables.put("VAULT_CACERT", server.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", server.keys().rootToken());
+    variables.putAll(server.variables());
   }
 
   /** Allows audit devices through the API, and a root token as in root-token-lost.md. */

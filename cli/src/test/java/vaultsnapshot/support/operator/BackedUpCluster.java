@@ -49,7 +49,7 @@ public final class BackedUpCluster implements AutoCloseable {
    */
   public BackedUpCluster(int hours) throws IOException {
     // Autopilot runs as in production. Otherwise a pause on Vault shows an extra warning.
-    this(hours, LocalCluster.startWithAutopilot(Product.chosen(), 1));
+    this(hours, LocalCluster.builder().withAutopilot().start());
   }
 
   public BackedUpCluster(int hours, LocalCluster server) throws IOException {

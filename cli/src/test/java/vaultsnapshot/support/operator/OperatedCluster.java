@@ -53,9 +53,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   public OperatedCluster(LocalCluster cluster) {
     this.cluster = cluster;
-    variables.put("VAULT_ADDR", cluster.vaultAddress());
-    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    variables.putAll(cluster.variables());
   }
 
   public LocalCluster cluster() {
@@ -295,12 +293,6 @@ public final class OperatedCluster implements AutoCloseable {
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(command.variables());
     return run(new TestCommandLine(all), List.of(), join(command.arguments(), options));
-  }
-
-  /** Checks the exit code, and returns all that the command has printed. */
-  public static String output(Result result, int exitCode) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
-    return result.out() + result.err();
   }
 
   @Override

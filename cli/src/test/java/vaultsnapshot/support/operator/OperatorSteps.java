@@ -1,7 +1,6 @@
 package vaultsnapshot.support.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +37,8 @@ public final class OperatorSteps {
         text -> text.contains(PauseProgress.text(Stage.APPLYING)) && !isPressed.getAndSet(true),
         Thread.currentThread()::interrupt);
     try {
-      assertThat(output(vault.recover(cli, snapshot, arguments), 3)).contains("Interrupted");
+      assertThat(vault.recover(cli, snapshot, arguments).assertExitCode(3).output())
+          .contains("Interrupted");
     } finally {
       Thread.interrupted();
     }

@@ -68,7 +68,12 @@ public final class ProductionCluster implements AutoCloseable {
     this.product = product;
     // Without HAProxy, this skips the tests before the cluster starts.
     InstalledTools.haproxy();
-    cluster = LocalCluster.start(product, 3, changes.andThen(this::configure));
+    cluster =
+        LocalCluster.builder()
+            .product(product)
+            .nodes(3)
+            .configure(changes.andThen(this::configure))
+            .start();
     BaoApi root = cluster.admin();
     if (product == Product.VAULT) {
       root.post("sys/audit/file", auditDevice());
@@ -167,13 +172,8 @@ public final class ProductionCluster implements AutoCloseable {
   /** Returns the variables of the operator's shell. The caller may change them. */
   public Map<String, String> variables() {
     return new HashMap<>(
-        Map.of(
-            "VAULT_ADDR",
-            link.address().toString(),
-            "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN",
-            operatorToken));
+        cluster.variables(
+            Map.of("VAULT_ADDR", link.address().toString(), "VAULT_TOKEN", operatorToken)));
   }
 
   public List<String> unsealKeys() {

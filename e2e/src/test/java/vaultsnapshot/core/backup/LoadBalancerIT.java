@@ -55,7 +55,7 @@ final class LoadBalancerIT {
   /** For some seconds after a restore, standbys redirect requests instead of forwarding them. */
   @BeforeAll
   static void backUpBeforeAnyRestore() throws Exception {
-    cluster = LocalCluster.startAdvertising(UNREACHABLE.address(), 3);
+    cluster = LocalCluster.builder().nodes(3).advertising(UNREACHABLE.address()).start();
     BaoSetup setup = new BaoSetup(cluster.admin());
     setup.snapshotPolicy();
     setup.enableAuth("approle", "approle");

@@ -247,7 +247,11 @@ final class NodeOutageIT {
     // Without HAProxy, this skips the tests before the cluster starts.
     InstalledTools.haproxy();
     cluster =
-        SERVERS.add(LocalCluster.startAdvertising(SERVERS.add(new RefusingPort()).address(), 3));
+        SERVERS.add(
+            LocalCluster.builder()
+                .nodes(3)
+                .advertising(SERVERS.add(new RefusingPort()).address())
+                .start());
     BaoSetup setup = new BaoSetup(cluster.admin());
     setup.snapshotPolicy();
     setup.enableAuth("approle", "approle");

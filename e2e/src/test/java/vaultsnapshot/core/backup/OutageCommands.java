@@ -193,11 +193,6 @@ record OutageCommands(LocalCluster cluster, Path folder) {
   }
 
   CommandRunner cli(String address) {
-    return new CommandRunner(
-        Map.of(
-            "VAULT_ADDR", address,
-            "VAULT_CACERT",
-                cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken()));
+    return new CommandRunner(cluster.variables(Map.of("VAULT_ADDR", address)));
   }
 }

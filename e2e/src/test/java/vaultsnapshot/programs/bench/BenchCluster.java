@@ -3,7 +3,6 @@ package vaultsnapshot.programs.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -40,11 +39,9 @@ record BenchCluster(LocalCluster server, WorkFolder folder) implements AutoClose
 
   Cost shell(String command, Map<String, String> moreVariables)
       throws IOException, InterruptedException {
-    Map<String, String> variables = new HashMap<>(moreVariables);
-    variables.put("VAULT_ADDR", server.vaultAddress());
-    variables.put("VAULT_CACERT", server.ca().writePem(folder.resolve("ca.pem")).toString());
-    variables.put("VAULT_TOKEN", server.keys().rootToken());
-    return Cost.ofCommand("cd '%s' && %s".formatted(folder.path(), command), variables);
+
+    return Cost.ofCommand(
+        "cd '%s' && %s".formatted(folder.path(), command), server.variables(moreVariables));
   }
 
   /** Runs {@code vault-snapshot}, and enters the unseal keys. */

@@ -128,7 +128,8 @@ public final class GrowthBench {
       throws IOException, InterruptedException {
     try (BenchCluster cluster =
         new BenchCluster(
-            LocalCluster.start(1, GrowthBench::allowLargeGroups), WorkFolder.temporary("bench"))) {
+            LocalCluster.builder().configure(GrowthBench::allowLargeGroups).start(),
+            WorkFolder.temporary("bench"))) {
       BaoApi api = cluster.api();
       Stream.of("userpass", "approle")
           .forEach(type -> api.post("sys/auth/" + type, Json.of("type", type)));

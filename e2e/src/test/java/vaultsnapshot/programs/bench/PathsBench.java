@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -65,10 +64,7 @@ public final class PathsBench {
                     Files.write(folder.resolve("paths"), paths),
                     snapshot,
                     Files.write(folder.resolve("answers"), answers)),
-            Map.of(
-                "VAULT_ADDR", openBao.vaultAddress(),
-                "VAULT_CACERT", openBao.ca().writePem(folder.resolve("ca.pem")).toString(),
-                "VAULT_TOKEN", openBao.keys().rootToken()));
+            openBao.variables());
     paths.forEach(openBao.admin()::get);
     System.out.printf(
         "%d paths: %.0f MiB, %.1f s of CPU%n", count, cost.peakMib(), cost.cpuSeconds());

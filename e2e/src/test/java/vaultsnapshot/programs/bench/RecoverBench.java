@@ -66,11 +66,7 @@ public final class RecoverBench {
           });
       Path snapshot = api.snapshot(folder.resolve("bench.snap"));
 
-      Map<String, String> environment =
-          Map.of(
-              "VAULT_ADDR", openBao.vaultAddress(),
-              "VAULT_CACERT", openBao.ca().writePem(folder.resolve("ca.pem")).toString(),
-              "VAULT_TOKEN", openBao.keys().rootToken());
+      Map<String, String> environment = openBao.variables();
       List<String> answers = new ArrayList<>(openBao.keys().unsealKeys());
       answers = new ArrayList<>(answers.subList(0, openBao.keys().threshold()));
       answers.addAll(List.of("yes", "yes"));

@@ -13,8 +13,8 @@ import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.WorkingClients;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.support.servers.vault.ClusterBuilder;
 import vaultsnapshot.support.servers.vault.ExpiringTokens;
-import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
  * Compares a pause's estimate with the clients' downtime on a {@link ProductionCluster}. Start it
@@ -35,7 +35,7 @@ public final class SlowPauseBench {
     Duration roundTrip = Duration.ofMillis(Long.parseLong(arguments[1]));
     try (WorkFolder folder = WorkFolder.temporary("bench");
         ProductionCluster production =
-            new ProductionCluster(HaProxy.Mode.chosen(), roundTrip, LocalCluster::runAutopilot)) {
+            new ProductionCluster(HaProxy.Mode.chosen(), roundTrip, ClusterBuilder::runAutopilot)) {
       production.admin().post(ROLE);
       production.admin().snapshot(folder.resolve("before.snap"));
       production.fill(Integer.parseInt(arguments[0]));

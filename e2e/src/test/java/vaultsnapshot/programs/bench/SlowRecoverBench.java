@@ -115,13 +115,7 @@ public final class SlowRecoverBench {
         Cost.ofCommand(
             "%s %s --yes --confirm 127.0.0.1 < '%s' > /dev/null"
                 .formatted(CommandJvm.command(jar), arguments, keys),
-            Map.of(
-                "VAULT_ADDR",
-                address.toString(),
-                "VAULT_CACERT",
-                cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-                "VAULT_TOKEN",
-                cluster.keys().rootToken()));
+            cluster.variables(Map.of("VAULT_ADDR", address.toString())));
     assertThat(admin.list("secret/metadata/app")).hasSize(secrets);
     return cost;
   }

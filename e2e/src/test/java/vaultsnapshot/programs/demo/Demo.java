@@ -47,8 +47,7 @@ public final class Demo {
     this.admin = vault.admin();
     this.cluster = new DemoCluster(vault);
     this.command =
-        new CommandLineProcess(
-            folder.resolve(""), cluster.userVariables(folder), StartUpCache.SMALL);
+        new CommandLineProcess(folder.resolve(""), cluster.userVariables(), StartUpCache.SMALL);
   }
 
   /** Runs the demo. With {@code --sam-local}, SAM CLI runs the function in Docker. */

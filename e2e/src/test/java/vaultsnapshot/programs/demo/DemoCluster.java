@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
@@ -54,14 +53,9 @@ record DemoCluster(LocalCluster vault) {
         "CLUSTER_NAME", CLUSTER);
   }
 
-  /** Returns an administrator's variables, and writes the cluster's CA into the folder. */
-  Map<String, String> userVariables(WorkFolder folder) {
-    return Map.of(
-        "VAULT_ADDR", vault.vaultAddress(),
-        "VAULT_CACERT", vault.ca().writePem(folder.resolve("ca.pem")).toString(),
-        "VAULT_TOKEN", vault.keys().rootToken(),
-        "SNAPSHOT_BUCKET", BUCKET,
-        "CLUSTER_NAME", CLUSTER);
+  /** Returns an administrator's variables. */
+  Map<String, String> userVariables() {
+    return vault.variables(Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", CLUSTER));
   }
 
   /** Runs the packaged function, and returns its receipt. */

@@ -73,7 +73,7 @@ public final class Playground {
 
   private static Map<String, String> start() throws IOException {
     System.err.println("Starting the server and a local S3 ...");
-    LocalCluster vault = LocalCluster.startWithAutopilot(Product.chosen(), 1);
+    LocalCluster vault = LocalCluster.builder().withAutopilot().start();
     DemoCluster cluster = new DemoCluster(vault);
     cluster.enableKv();
     Map<String, String> function = cluster.install();
@@ -96,7 +96,7 @@ public final class Playground {
 
     LocalAws aws = LocalAws.shared();
     Map<String, String> variables = new HashMap<>(aws.environment());
-    variables.putAll(cluster.userVariables(folder));
+    variables.putAll(cluster.userVariables());
     variables.put("AWS_ENDPOINT_URL", aws.endpoint().toString());
     variables.put("AWS_CA_BUNDLE", aws.caFile().toString());
     variables.put("HOME", home.toString());

@@ -84,7 +84,8 @@ public final class Drill implements AutoCloseable {
   Drill(Product product, String... keys) throws IOException {
     this.product = product;
     this.autoUnseal = keys.length > 0;
-    this.cluster = LocalCluster.startWithAutopilot(product, 3, keys);
+    this.cluster =
+        LocalCluster.builder().product(product).nodes(3).autoUnseal(keys).withAutopilot().start();
     this.unsealKeys = cluster.keys().unsealKeys();
     this.recoveryKeys = cluster.keys().recoveryKeys();
     this.token = cluster.keys().rootToken();

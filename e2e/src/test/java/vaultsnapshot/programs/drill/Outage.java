@@ -35,7 +35,14 @@ final class Outage implements AutoCloseable {
   private boolean hasPurged;
 
   Outage(Product product, String... sealKeys) throws IOException, InterruptedException {
-    this(product, LocalCluster.startWithAutopilot(product, 3, sealKeys));
+    this(
+        product,
+        LocalCluster.builder()
+            .product(product)
+            .nodes(3)
+            .autoUnseal(sealKeys)
+            .withAutopilot()
+            .start());
   }
 
   Outage(Product product, LocalCluster cluster) throws IOException, InterruptedException {

@@ -113,7 +113,9 @@ final class RollbackDrillIT {
   }
 
   private static Outage startOld(Product product) throws Exception {
-    return new Outage(product, LocalCluster.startOldWithAutopilot(product, 3));
+    return new Outage(
+        product,
+        LocalCluster.builder().product(product).oldestVersion().nodes(3).withAutopilot().start());
   }
 
   private void upgrade(Outage started, PostgresServer postgres) throws Exception {

@@ -25,7 +25,7 @@ final class ModuleRenameIT {
 
   @Test
   void manualsPolicyAllowsAnUpgradeAndARename() throws Exception {
-    try (LocalCluster vault = LocalCluster.start(Product.VAULT, 1);
+    try (LocalCluster vault = LocalCluster.builder().product(Product.VAULT).start();
         TerraformProject project = new TerraformProject(LocalAws.shared(), vault)) {
       // Up to version 0.11, the module didn't have this setting.
       project.write("main.tf", vaultResources().replace("disable_remount = true", ""));

@@ -87,7 +87,7 @@ public final class TryModule {
     try (LambdaHost host = LambdaHost.start();
         LocalAws aws = LocalAws.start(host.localstackEnvironment());
         // OpenBao 2.7 has no aws auth method.
-        LocalCluster vault = LocalCluster.start(Product.VAULT, 1);
+        LocalCluster vault = LocalCluster.builder().product(Product.VAULT).start();
         TerraformProject project = new TerraformProject(aws, vault)) {
       project.type("tar -xzf '%s'".formatted(archive));
       new ModuleRefusals(project, ARCHIVE).check();

@@ -77,7 +77,7 @@ public final class TryModuleChanges {
   public static void main(String[] arguments) throws Exception {
     try (LambdaHost host = LambdaHost.start();
         LocalAws aws = LocalAws.start(host.localstackEnvironment());
-        LocalCluster vault = LocalCluster.start(Product.VAULT, 1);
+        LocalCluster vault = LocalCluster.builder().product(Product.VAULT).start();
         TerraformProject project = new TerraformProject(aws, vault);
         AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions()) {
       project.type("tar -xzf '%s'".formatted(Path.of(arguments[0]).toAbsolutePath()));

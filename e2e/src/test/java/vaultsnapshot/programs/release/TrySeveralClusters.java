@@ -42,8 +42,8 @@ record TrySeveralClusters(
   public static void main(String[] arguments) throws Exception {
     try (LambdaHost host = LambdaHost.start();
         LocalAws aws = LocalAws.start(host.localstackEnvironment());
-        LocalCluster production = LocalCluster.start(Product.VAULT, 1);
-        LocalCluster staging = LocalCluster.start(Product.VAULT, 1);
+        LocalCluster production = LocalCluster.builder().product(Product.VAULT).start();
+        LocalCluster staging = LocalCluster.builder().product(Product.VAULT).start();
         TerraformProject project = new TerraformProject(aws, production)) {
       project.type("tar -xzf '%s'".formatted(Path.of(arguments[0]).toAbsolutePath()));
       staging.ca().writePem(project.resolve("staging-ca.pem"));

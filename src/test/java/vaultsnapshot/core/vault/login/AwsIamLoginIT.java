@@ -62,7 +62,7 @@ final class AwsIamLoginIT {
   @BeforeAll
   static void switchToIam() throws Exception {
     folder = WorkFolder.temporary("iam");
-    cluster = LocalCluster.start(Product.VAULT, 1);
+    cluster = LocalCluster.builder().product(Product.VAULT).start();
     globalSts = startSts("us-east-1");
     BaoSetup setup = new BaoSetup(cluster.admin());
     setup.snapshotPolicy();
@@ -77,9 +77,7 @@ final class AwsIamLoginIT {
 
     Map<String, String> variables = new HashMap<>(aws.environment());
     variables.put("STACK", store.secretId());
-    variables.put("VAULT_ADDR", cluster.vaultAddress());
-    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
-    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    variables.putAll(cluster.variables());
     String commands = Page.read("docs/setup/login.md").section("Log in with AWS IAM").commands();
     Shell.BASH.type(
         Shell.awsCli(aws)

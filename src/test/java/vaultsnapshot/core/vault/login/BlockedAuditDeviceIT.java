@@ -26,8 +26,9 @@ final class BlockedAuditDeviceIT {
     String pipe = folder.resolve("audit").toString();
     assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
     try (LocalCluster cluster =
-            LocalCluster.start(
-                1, node -> node.addProperty("unsafe_allow_api_audit_creation", true));
+            LocalCluster.builder()
+                .configure(node -> node.addProperty("unsafe_allow_api_audit_creation", true))
+                .start();
         RandomAccessFile _ = new RandomAccessFile(pipe, "rw");
         TestVaultClient vault =
             new TestVaultClient(

@@ -23,7 +23,9 @@ public final class Listeners implements AutoCloseable {
   private final List<JsonObject> added = new ArrayList<>();
   private final StringBuilder gateways = new StringBuilder();
   private final LocalCluster cluster =
-      LocalCluster.start(1, node -> added.forEach(node.getAsJsonArray("listener")::add));
+      LocalCluster.builder()
+          .configure(node -> added.forEach(node.getAsJsonArray("listener")::add))
+          .start();
   private int lastGatewayPort;
   private int files;
 

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ public final class LocalCluster implements AutoCloseable {
   private final WorkFolder folder;
   private final List<LocalNode> nodes;
   private final ClusterKeys keys;
+  private final Path caFile;
 
   private LocalCluster(
       Product product,
@@ -61,84 +64,20 @@ public final class LocalCluster implements AutoCloseable {
     this.folder = folder;
     this.nodes = nodes;
     this.keys = keys;
+    this.caFile = ca.writePem(folder.resolve("cluster-ca.pem"));
   }
 
-  /**
-   * Starts a cluster. Two of its three keys unseal a node.
-   *
-   * @param keys the keys for auto-unseal, see {@link LocalNode#configure}
-   */
-  public static LocalCluster start(int count, String... keys) {
-    return start(count, _ -> {}, keys);
+  /** Starts a cluster of {@link Product#chosen}. Two of its three keys unseal a node. */
+  public static LocalCluster start(int nodes) {
+    return builder().nodes(nodes).start();
   }
 
-  /**
-   * Starts a cluster of this product. Without one, the other methods use {@link Product#chosen}.
-   */
-  public static LocalCluster start(Product product, int count, String... keys) {
-    return start(product, count, _ -> {}, keys);
+  /** For another product, version, seal or configuration. */
+  public static ClusterBuilder builder() {
+    return new ClusterBuilder();
   }
 
-  /**
-   * Starts a cluster that promotes rejoining nodes to voters. With Vault, each restore then risks a
-   * rare deadlock, see {@link LocalNode#configureAutopilot}.
-   */
-  public static LocalCluster startWithAutopilot(Product product, int count, String... keys) {
-    return start(product, count, LocalCluster::runAutopilot, keys);
-  }
-
-  /** Changes a node's configuration as {@link #startWithAutopilot} does. */
-  public static void runAutopilot(JsonObject node) {
-    JsonObject raft = node.getAsJsonObject("storage").getAsJsonObject("raft");
-    raft.remove("autopilot_update_interval");
-    raft.remove("autopilot_reconcile_interval");
-  }
-
-  /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
-  public static LocalCluster startWithoutRecoveryKeys(String key) {
-    return start(Product.OPENBAO, Product.OPENBAO.program(), 1, _ -> {}, false, key);
-  }
-
-  /** Starts one node of Vault 1.19.0, with changes to its configuration. */
-  public static LocalCluster startOldVault(Consumer<JsonObject> changes, String... keys) {
-    return start(Product.VAULT, Product.VAULT.oldProgram(), 1, changes, true, keys);
-  }
-
-  /** Starts one node of the chosen product's oldest server. */
-  public static LocalCluster startOld() {
-    return startOld(1);
-  }
-
-  public static LocalCluster startOld(int count) {
-    return start(Product.chosen(), Product.chosen().oldProgram(), count, _ -> {}, true);
-  }
-
-  /** Like {@link #startWithAutopilot}, with the product's oldest server. */
-  public static LocalCluster startOldWithAutopilot(Product product, int count) {
-    return start(product, product.oldProgram(), count, LocalCluster::runAutopilot, true);
-  }
-
-  /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */
-  public static LocalCluster startAdvertising(URI address, int count) {
-    return start(count, node -> node.addProperty("api_addr", address.toString()));
-  }
-
-  /**
-   * Starts a cluster.
-   *
-   * @param changes changes the configuration of each node
-   */
-  public static LocalCluster start(int count, Consumer<JsonObject> changes, String... keys) {
-    return start(Product.chosen(), count, changes, keys);
-  }
-
-  /** Starts a cluster of this product, with changes to the configuration of each node. */
-  public static LocalCluster start(
-      Product product, int count, Consumer<JsonObject> changes, String... keys) {
-    return start(product, product.program(), count, changes, true, keys);
-  }
-
-  private static LocalCluster start(
+  static LocalCluster launch(
       Product product,
       Path program,
       int count,
@@ -214,6 +153,24 @@ public final class LocalCluster implements AutoCloseable {
     return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
   }
 
+  /**
+   * Returns {@code VAULT_ADDR}, {@code VAULT_CACERT} and the root token, in a map that you can
+   * change.
+   */
+  public Map<String, String> variables() {
+    return variables(Map.of());
+  }
+
+  /** Returns {@link #variables()} with others, which replace those of the same name. */
+  public Map<String, String> variables(Map<String, String> others) {
+    Map<String, String> variables = new HashMap<>();
+    variables.put("VAULT_ADDR", vaultAddress());
+    variables.put("VAULT_CACERT", caFile.toString());
+    variables.put("VAULT_TOKEN", keys.rootToken());
+    variables.putAll(others);
+    return variables;
+  }
+
   /** Returns the running nodes that aren't the leader. */
   public List<LocalNode> standbys() {
     LocalNode leader = leader();
@@ -246,7 +203,7 @@ public final class LocalCluster implements AutoCloseable {
   /**
    * Starts a new node, which joins the cluster, and waits until it is a voter.
    *
-   * @param keys the keys for auto-unseal, as in {@link #start}
+   * @param keys the keys for auto-unseal, as in {@link ClusterBuilder#autoUnseal}
    */
   public void addNode(String... keys) {
     List<Integer> ports = LoopbackPorts.free(2);

@@ -9,7 +9,7 @@ final class LocalClusterIT {
   @Test
   @Tag("vault")
   void vaultRuns() {
-    try (LocalCluster cluster = LocalCluster.start(Product.VAULT, 3)) {
+    try (LocalCluster cluster = LocalCluster.builder().product(Product.VAULT).nodes(3).start()) {
       assertThat(cluster.standbys()).hasSize(2);
       // Only HashiCorp Vault has this field.
       assertThat(cluster.admin().get("sys/health").body().has("enterprise")).isTrue();

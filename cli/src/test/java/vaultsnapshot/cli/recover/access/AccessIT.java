@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -92,7 +91,7 @@ final class AccessIT {
     assertThat(Json.texts(login, "policies"))
         .containsExactlyInAnyOrder((policies + " default").split(" "));
 
-    output(vault.undo(from, "--path", role), 0);
+    vault.undo(from, "--path", role).assertExitCode(0);
     assertThat(vault.read(role, "bind_secret_id")).isEqualTo("true");
     assertThat(Json.texts(vault.read(role), "token_policies")).containsExactly("admin");
   }
@@ -117,14 +116,14 @@ final class AccessIT {
           .contains(
               adds("policies", "admin"), adds("members", "ivan"), adds("parent_groups", "staff"));
     }
-    output(
-        vault.recover(
+    vault
+        .recover(
             snapshot,
             "identity/group/name/oncall",
             "--exact",
             "--exclude",
-            "identity/group/name/staff"),
-        0);
+            "identity/group/name/staff")
+        .assertExitCode(0);
     assertThat(Json.texts(vault.read("identity/group/name/oncall"), "parent_group_ids")).isEmpty();
   }
 
@@ -185,7 +184,7 @@ final class AccessIT {
     assertThat(Json.text(planned, "accessor")).hasValue(accessor);
     assertThat(Json.text(planned, "metadata")).hasValue("host=web1");
     assertThat(planned.get("createdAt").getAsString()).startsWith("20");
-    String result = output(vault.recover(snapshot, role), 0);
+    String result = vault.recover(snapshot, role).assertExitCode(0).output();
 
     assertThat(result)
         .containsSubsequence("Access changes", accessor, "created at 20", "host=web1");
@@ -234,11 +233,11 @@ final class AccessIT {
     vault.write(
         role + "/secret-id-accessor/destroy", "{'secret_id_accessor':'%s'}", accessors.getLast());
 
-    assertThat(output(vault.undo(from, to, "--old-credentials", role), 0))
+    assertThat(vault.undo(from, to, "--old-credentials", role).assertExitCode(0).output())
         .doesNotContain(accessors.getLast());
 
     assertThat(vault.admin().list(role + "/secret-id")).containsExactly(accessors.getFirst());
-    assertThat(output(vault.undo(from, to, "--old-credentials", role), 0))
+    assertThat(vault.undo(from, to, "--old-credentials", role).assertExitCode(0).output())
         .contains("nothing to undo");
   }
 
@@ -305,7 +304,7 @@ final class AccessIT {
     assertThat(plan.codes(group)).contains(MergeSkipReason.DELETED_LATER);
     assertThat(changingAccess(vault.undo(second, "--json"), group).fields(group))
         .contains(adds("members", "intern"));
-    output(vault.undo(first, second), 0);
+    vault.undo(first, second).assertExitCode(0);
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }
 
@@ -378,7 +377,9 @@ final class AccessIT {
   }
 
   private static String planOfRestore(TestCommandLine cli, String snapshot) {
-    return output(
-        vault.run(cli, List.of(), "restore", snapshot, "--dry-run", "--decrypt", "--all"), 0);
+    return vault
+        .run(cli, List.of(), "restore", snapshot, "--dry-run", "--decrypt", "--all")
+        .assertExitCode(0)
+        .output();
   }
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -127,7 +126,7 @@ final class AdministratorIT {
     vault.write(group, "{'policies':'%s-ops'}", name);
     vault.write(group + "-ops", "{'policies':[]}");
 
-    output(run(command, snapshot, policy, other, group, group + "-ops"), 0);
+    run(command, snapshot, policy, other, group, group + "-ops").assertExitCode(0);
 
     assertThat(vault.diff(snapshot)).isEmpty();
   }
@@ -152,16 +151,15 @@ final class AdministratorIT {
     vault.write("sys/auth/approle/tune", "{'max_lease_ttl':7200}");
     vault.delete("kv/metadata/" + name);
 
-    output(
-        run(
+    run(
             command,
             snapshot,
             policy,
             POLICIES + "web",
             group + "-web",
             secret,
-            "sys/auth/approle/tune"),
-        0);
+            "sys/auth/approle/tune")
+        .assertExitCode(0);
 
     assertThat(vault.has("kv/data/" + name)).isTrue();
     assertThat(vault.read(policy, "policy")).isEqualTo(ADMIN);
@@ -194,7 +192,7 @@ final class AdministratorIT {
     vault.write(group, "{'policies':'%s-ops'}", name);
     vault.write(group + "-ops", "{'policies':[]}");
 
-    output(run(command, snapshot, other, group, group + "-ops"), 0);
+    run(command, snapshot, other, group, group + "-ops").assertExitCode(0);
 
     assertThat(vault.diff(snapshot)).isEmpty();
   }
@@ -222,10 +220,12 @@ final class AdministratorIT {
     vault.delete("kv/metadata/" + name);
 
     assertThat(
-            output(
-                vault.recover(vault.withToken(token), snapshot, policy, secret, "--overwrite"), 3))
+            vault
+                .recover(vault.withToken(token), snapshot, policy, secret, "--overwrite")
+                .assertExitCode(3)
+                .output())
         .contains("failed with 403, run the command again");
-    output(run("recover", snapshot, policy, secret), 0);
+    run("recover", snapshot, policy, secret).assertExitCode(0);
 
     assertThat(vault.has("kv/data/" + name)).isTrue();
   }
@@ -248,8 +248,9 @@ final class AdministratorIT {
   void generousUseLimitIsEnoughForARestore() {
     useNewToken(Json.of("num_uses", 1_000));
 
-    OperatedCluster.output(
-        vault.run(vault.withToken(token), List.of(), "restore", vault.snapshot(), "--dry-run"), 0);
+    vault
+        .run(vault.withToken(token), List.of(), "restore", vault.snapshot(), "--dry-run")
+        .assertExitCode(0);
   }
 
   @ParameterizedTest
@@ -277,10 +278,10 @@ final class AdministratorIT {
               .toList();
       put(POLICIES + names.getFirst(), rules);
       useNewToken(Json.of("policies", names, "no_parent", true, "ttl", "1h"));
-      output(run("undo", snapshot), 0);
+      run("undo", snapshot).assertExitCode(0);
     } else {
       put(policy, held + rules);
-      assertThat(output(run("undo", snapshot), 3))
+      assertThat(run("undo", snapshot).assertExitCode(3).output())
           .contains("The writes were sent")
           .doesNotContain("not changed", "Nothing was changed");
     }
@@ -302,7 +303,7 @@ final class AdministratorIT {
 
     Result result = run(command, snapshot, mount + "/");
 
-    assertThat(output(result, isAncestor ? 3 : 0).contains("token-loses-mount"))
+    assertThat(result.assertExitCode(isAncestor ? 3 : 0).output().contains("token-loses-mount"))
         .isEqualTo(isAncestor);
     assertThat(vault.has(mount + "-moved/role/" + name)).isEqualTo(isAncestor);
   }
@@ -335,15 +336,16 @@ final class AdministratorIT {
     useNewToken(OperatedCluster.json(settings));
     for (String option : List.of("--dry-run", "--confirm=127.0.0.1")) {
       assertThat(
-              output(
-                  vault.run(
+              vault
+                  .run(
                       vault.withToken(token),
                       List.of(),
                       "restore",
                       vault.snapshot(),
                       "--no-backup",
-                      option),
-                  3))
+                      option)
+                  .assertExitCode(3)
+                  .output())
           .contains(reason);
     }
   }
@@ -381,7 +383,7 @@ final class AdministratorIT {
     String snapshot = vault.snapshot();
     vault.delete(path.startsWith("kv/") ? "kv/metadata/" + name : group + "-ops");
 
-    assertThat(output(run("undo", snapshot), 3))
+    assertThat(run("undo", snapshot).assertExitCode(3).output())
         .contains("awaits approval")
         .doesNotContain("--allow-lost-writes", "end-pause --");
     assertThat(vault.admin().list("sys/quotas/rate-limit")).isEmpty();
@@ -403,7 +405,8 @@ final class AdministratorIT {
           }
         });
 
-    assertThat(output(vault.undo(cli, snapshot), 0)).contains("Starting the recovery over");
+    assertThat(vault.undo(cli, snapshot).assertExitCode(0).output())
+        .contains("Starting the recovery over");
   }
 
   @Test
@@ -416,7 +419,7 @@ final class AdministratorIT {
     TestCommandLine cli = vault.withToken(token);
     cli.when("Downtime:", () -> vault.write(group + "-ops", "{'member_entity_ids':'%s'}", entity));
 
-    assertThat(output(vault.undo(cli, snapshot), 3))
+    assertThat(vault.undo(cli, snapshot).assertExitCode(3).output())
         .contains("has changed since the plan", "was not changed")
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
@@ -284,7 +283,11 @@ final class ExactIdsIT {
         .anyMatch(line -> line.startsWith("~ " + role + " created again"));
 
     // Without a pause too.
-    assertThat(output(vault.recover(before, "identity/entity/name/mailer", "--overwrite"), 3))
+    assertThat(
+            vault
+                .recover(before, "identity/entity/name/mailer", "--overwrite")
+                .assertExitCode(3)
+                .output())
         .contains("refers to " + role, "Recover both in one command")
         .doesNotContain(oldRoleId, newRoleId);
     assertRefersTo(
@@ -297,10 +300,9 @@ final class ExactIdsIT {
                 vault.logIn("auth/approle/login", "{'role_id':'%s'}", newRoleId), "kv/shared"))
         .isTrue();
 
-    output(
-        vault.recover(
-            before, role, "identity/entity/name/mailer", "--overwrite", "--old-credentials"),
-        0);
+    vault
+        .recover(before, role, "identity/entity/name/mailer", "--overwrite", "--old-credentials")
+        .assertExitCode(0);
     assertThat(
             vault.mayRead(
                 vault.logIn("auth/approle/login", "{'role_id':'%s'}", oldRoleId), "kv/shared"))
@@ -316,7 +318,11 @@ final class ExactIdsIT {
     String accessor = vault.enable("auth/people", "userpass");
     policy("own-folder", template.formatted(accessor));
 
-    assertThat(output(vault.recover(before, "sys/policies/acl/own-folder", "--overwrite"), 3))
+    assertThat(
+            vault
+                .recover(before, "sys/policies/acl/own-folder", "--overwrite")
+                .assertExitCode(3)
+                .output())
         .contains("recover sys/policies/acl/own-folder auth/people/ --whole --overwrite");
     assertThat(vault.read("sys/policies/acl/own-folder", "policy")).contains(accessor);
   }
@@ -433,7 +439,7 @@ final class ExactIdsIT {
 
     @Test
     void noChangesNothing() {
-      assertThat(output(declined, 3)).contains("Nothing was changed.");
+      assertThat(declined.assertExitCode(3).output()).contains("Nothing was changed.");
     }
 
     @Test
@@ -527,12 +533,12 @@ final class ExactIdsIT {
       interrupted.when("[y/N]", () -> logIn("late"));
       String[] arguments = {"--exact", "identity/group/name/admins", "identity/entity/name/late"};
       firstRun = vault.recover(interrupted, before, arguments);
-      output(vault.recover(before, arguments), 0);
+      vault.recover(before, arguments).assertExitCode(0);
     }
 
     @Test
     void loginStopsTheFirstRun() {
-      assertThat(output(firstRun, 3))
+      assertThat(firstRun.assertExitCode(3).output())
           .contains("identity/entity/name/late has changed since the plan was made");
     }
 
@@ -570,7 +576,7 @@ final class ExactIdsIT {
             "identity/group/name/operators",
             "identity/entity/name/gone");
 
-    assertThat(output(result, 3))
+    assertThat(result.assertExitCode(3).output())
         .contains("would lose the policy admin", "vault token create -orphan")
         .doesNotContain("Pausing");
     String orphan =
@@ -584,16 +590,16 @@ final class ExactIdsIT {
             .auth()
             .get("client_token")
             .getAsString();
-    output(
-        vault.recover(
+    vault
+        .recover(
             vault.withToken(orphan),
             before,
             "--exact",
             "--overwrite",
             "--dry-run",
             "identity/group/name/operators",
-            "identity/entity/name/gone"),
-        0);
+            "identity/entity/name/gone")
+        .assertExitCode(0);
   }
 
   @Test
@@ -612,7 +618,8 @@ final class ExactIdsIT {
       vault.write(path + "/users/new", PASSWORD);
     }
 
-    assertThat(output(vault.recover(before, "auth/one/", "auth/two/", "kv/waits"), 3))
+    assertThat(
+            vault.recover(before, "auth/one/", "auth/two/", "kv/waits").assertExitCode(3).output())
         .contains("vault auth move auth/one/ auth/one-replaced/", "vault auth disable two/");
     assertThat(vault.has("kv/waits")).isFalse();
   }
@@ -624,7 +631,8 @@ final class ExactIdsIT {
     vault.write(path, "{'max_trailing_logs':77}");
 
     assertThat(vault.diff(before)).containsExactly("~ " + path + " max_trailing_logs 1000 -> 77");
-    assertThat(output(vault.recover(before, "sys/", "--overwrite"), 0)).doesNotContain("autopilot");
+    assertThat(vault.recover(before, "sys/", "--overwrite").assertExitCode(0).output())
+        .doesNotContain("autopilot");
     assertThat(
             JsonPlan.of(vault.recover(before, path, "--overwrite", "--json"), 0).flagged("pause"))
         .isEmpty();
@@ -725,7 +733,8 @@ final class ExactIdsIT {
             List.of(
                 vault.undo(before, "--dry-run"),
                 vault.recover(before, path, "--exact", "--overwrite", "--dry-run")))
-        .allSatisfy(
-            plan -> assertThat(output(plan, 0)).contains("-/+ " + path, "policies: -later"));
+        .allSatisfy(plan ->
+            assertThat(plan.assertExitCode(0).output())
+                .contains("-/+ " + path, "policies: -later"));
   }
 }

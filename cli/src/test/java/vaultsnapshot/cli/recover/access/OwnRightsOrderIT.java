@@ -197,11 +197,10 @@ final class OwnRightsOrderIT {
     all.forEach(path -> vault.write(path, "{'data':{'a':'bad'}}"));
 
     TestCommandLine cli = vault.withToken(token);
-    OperatedCluster.output(
-        command.equals("undo")
+    (command.equals("undo")
             ? vault.undo(cli, snapshot)
-            : vault.recover(cli, snapshot, mount + "/", "sys/policies/acl/app", "--overwrite"),
-        3);
+            : vault.recover(cli, snapshot, mount + "/", "sys/policies/acl/app", "--overwrite"))
+        .assertExitCode(3);
 
     assertThat(
             all.stream().filter(path -> vault.read(path).get("data").toString().contains("good")))
@@ -225,11 +224,10 @@ final class OwnRightsOrderIT {
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.afterEachWrite(_ -> during.addAll(policiesOfBob()));
       TestCommandLine cli = connection.withToken(token);
-      OperatedCluster.output(
-          command.equals("undo")
+      (command.equals("undo")
               ? vault.undo(cli, snapshot)
-              : vault.recover(cli, snapshot, "identity/group/", "sys/policies/acl/", "--overwrite"),
-          0);
+              : vault.recover(cli, snapshot, "identity/group/", "sys/policies/acl/", "--overwrite"))
+          .assertExitCode(0);
     }
     assertThat(vault.diff(snapshot)).isEmpty();
     assertThat(during).isNotEmpty().isSubsetOf(allowed);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import java.util.Map;
@@ -69,7 +68,7 @@ final class PermissionsIT {
 
   private static void assertNothingIsMissing(Result result) {
     // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
-    assertThat(output(result, 0).replace(StageTexts.UNGUARDED, ""))
+    assertThat(result.assertExitCode(0).output().replace(StageTexts.UNGUARDED, ""))
         .doesNotContainIgnoringCase(
             "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
     vault.logIn("auth/userpass/login/ann", "{'password':'right'}");
@@ -149,7 +148,7 @@ final class PermissionsIT {
         with(TYPICAL_ADMIN + "path \"sys/*\" { capabilities = [\"read\", \"list\"] }");
     vault.write("secret/data/kept", "{'data':{'a':'b'}}");
 
-    output(vault.undo(cli, vault.around(() -> vault.delete("secret/metadata/kept"))), 0);
+    vault.undo(cli, vault.around(() -> vault.delete("secret/metadata/kept"))).assertExitCode(0);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +102,8 @@ final class PolicyRulesIT {
       policy("listing", rule("sys/quotas/rate-limit", "list"));
     }
 
-    assertThat(output(vault.undo(vault.withToken(token), from), 0)).contains("has ended");
+    assertThat(vault.undo(vault.withToken(token), from).assertExitCode(0).output())
+        .contains("has ended");
 
     assertThat(vault.has(POLICIES + "no-sys")).isTrue();
     assertThat(ClientPause.isIn(vault.read("sys/quotas/config"))).isFalse();
@@ -117,7 +117,7 @@ final class PolicyRulesIT {
     vault.write(USERS + "bob", "{'policies':'web,Admin'}");
     assertThat(Json.texts(vault.read(USERS + "bob"), "token_policies")).contains("admin");
 
-    output(vault.undo(period), 0);
+    vault.undo(period).assertExitCode(0);
 
     assertThat(Json.texts(vault.read(USERS + "bob"), "token_policies")).containsExactly("web");
   }
@@ -132,7 +132,7 @@ final class PolicyRulesIT {
             () -> holders.forEach(path -> vault.write(path, "{'policies':['web','Admin']}")));
     holders.forEach(path -> vault.write(path, "{'policies':['web','admin']}"));
 
-    output(vault.undo(period), 0);
+    vault.undo(period).assertExitCode(0);
 
     for (String path : holders) {
       assertThat(Json.texts(vault.read(path), "policies")).as(path).containsExactly("web");
@@ -190,7 +190,7 @@ final class PolicyRulesIT {
           vault.write(oidc, role, "2h");
         });
 
-    assertThat(output(vault.undo(period[0], "--dry-run"), 0))
+    assertThat(vault.undo(period[0], "--dry-run").assertExitCode(0).output())
         .contains("allowed_dns_sans: -b +a", "max_age: 2h -> 1h");
     assertThat(vault.diff(period)).contains("~ " + cert + " allowed_dns_sans");
     JsonPlan json = JsonPlan.of(vault.undo(period[0], "--dry-run", "--json"), 0);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.net.URI;
@@ -75,13 +74,13 @@ final class RecoverIdentitiesIT {
     person(name, "new-" + name);
 
     String exclude = "identity/entity/name/" + name;
-    assertThat(output(vault.recover(snapshot, admins, option), 3))
+    assertThat(vault.recover(snapshot, admins, option).assertExitCode(3).output())
         .contains("| vault write " + admins, "--exclude " + exclude);
     assertThat(vault.has(admins)).isTrue();
     assertThat(policiesOf("new-" + name)).isEmpty();
     assertThat(JsonPlan.of(vault.recover(snapshot, admins, option, "--json"), 3).codes(admins))
         .contains(MergeSkipReason.LINK_TO_NAMESAKE);
-    output(vault.recover(snapshot, admins, option, "--exclude", exclude), 0);
+    vault.recover(snapshot, admins, option, "--exclude", exclude).assertExitCode(0);
     assertThat(policiesOf("new-" + name)).isEmpty();
   }
 
@@ -98,7 +97,7 @@ final class RecoverIdentitiesIT {
       group(name);
     }
 
-    String output = output(vault.recover(snapshot, path, "--overwrite"), 0);
+    String output = vault.recover(snapshot, path, "--overwrite").assertExitCode(0).output();
 
     assertThat(Json.texts(vault.read(path), "member_group_ids")).as(output).containsExactly(team);
     assertThat(policiesOf(name)).contains(name);
@@ -128,7 +127,7 @@ final class RecoverIdentitiesIT {
     vault.delete("identity/group/name/ops");
     vault.write("identity/group/id/" + builders, "{'name':'ops'}");
 
-    output(vault.recover(snapshot, "identity/group/", "--overwrite"), 0);
+    vault.recover(snapshot, "identity/group/", "--overwrite").assertExitCode(0);
 
     assertThat(vault.id("group", "builders")).isEqualTo(builders);
     assertThat(policiesOf("operator")).containsExactly("ops");
@@ -163,7 +162,7 @@ final class RecoverIdentitiesIT {
     Result first = vault.recover(snapshot, arguments);
     JsonObject group = vault.read("identity/group/name/solo");
 
-    output(vault.recover(snapshot, arguments), first.exitCode());
+    vault.recover(snapshot, arguments).assertExitCode(first.exitCode());
     assertThat(vault.read("identity/group/name/solo")).isEqualTo(group);
   }
 
@@ -243,8 +242,9 @@ final class RecoverIdentitiesIT {
             ca.sslContext(ca.serverCertificate()))) {
       Map<String, String> variables = new HashMap<>(vault.variables());
       variables.put("VAULT_ADDR", proxy.address().toString());
-      output(
-          vault.recover(new TestCommandLine(variables), snapshot, "identity/group/name/many"), 0);
+      vault
+          .recover(new TestCommandLine(variables), snapshot, "identity/group/name/many")
+          .assertExitCode(0);
 
       assertThat(proxy.requests())
           .filteredOn(request -> request.getTarget().startsWith("/v1/identity/"))

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import java.util.Optional;
@@ -146,15 +145,15 @@ final class RolesWithoutPauseIT {
               "127.0.0.1",
               "--yes");
 
-      assertThat(output(result, 3)).contains("another cluster");
+      assertThat(result.assertExitCode(3).output()).contains("another cluster");
       assertThat(other.has(CI)).isFalse();
     }
   }
 
   @Test
   void yesDoesNotReplaceTheHostName() {
-    output(
-        vault.run(
+    vault
+        .run(
             new TestCommandLine(vault.variables()),
             List.of(),
             "recover",
@@ -162,8 +161,8 @@ final class RolesWithoutPauseIT {
             "--snapshot",
             snapshot,
             "--overwrite",
-            "--yes"),
-        2);
+            "--yes")
+        .assertExitCode(2);
 
     assertThat(vault.read(WEB, "token_ttl")).isEqualTo("99");
   }
@@ -171,7 +170,7 @@ final class RolesWithoutPauseIT {
   @ParameterizedTest
   @ValueSource(strings = {"{'token_num_uses':7}", "{'role_id':'another'}"})
   void roleThatChangesAfterThePlanIsNotWritten(String change) {
-    output(run(afterPlan(() -> vault.write(WEB, change)), "recover", ""), 3);
+    run(afterPlan(() -> vault.write(WEB, change)), "recover", "").assertExitCode(3);
 
     assertThat(vault.read(WEB, "token_ttl")).isEqualTo("99");
   }
@@ -185,7 +184,7 @@ final class RolesWithoutPauseIT {
           vault.enable("auth/kubernetes", "kubernetes");
         });
 
-    output(run(cli, "recover", ""), 3);
+    run(cli, "recover", "").assertExitCode(3);
     assertThat(vault.has(POD)).isFalse();
   }
 
@@ -196,7 +195,8 @@ final class RolesWithoutPauseIT {
     TestCommandLine cli =
         afterPlan(() -> vault.write("sys/auth/kubernetes/tune", "{'max_lease_ttl':'1h'}"));
 
-    assertThat(output(run(cli, command, ""), 3)).contains("maximum lease TTL", "--exact");
+    assertThat(run(cli, command, "").assertExitCode(3).output())
+        .contains("maximum lease TTL", "--exact");
     assertThat(vault.read(WEB, "token_ttl")).isEqualTo("60");
   }
 

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.BackedUpCluster.commands;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,7 +125,7 @@ final class AdviceIT {
   }
 
   private static String run(int exitCode, String command, String... answers) {
-    return output(cluster.atPrompt(command, answers), exitCode);
+    return cluster.atPrompt(command, answers).assertExitCode(exitCode).output();
   }
 
   private static void paste(String command, String... answers) {
@@ -183,13 +182,12 @@ final class AdviceIT {
 
   @Test
   void roleOfARecreatedCaIssuesAgainInAScript() {
-    String screen = output(cluster.script("recover ca/ --yes"), 0);
+    String screen = cluster.script("recover ca/ --yes").assertExitCode(0).output();
 
-    output(
-        cluster.script(
-            commands(screen, "ca/roles/by-id").getFirst().replace("vault-snapshot ", "")
-                + " --yes"),
-        0);
+    cluster
+        .script(
+            commands(screen, "ca/roles/by-id").getFirst().replace("vault-snapshot ", "") + " --yes")
+        .assertExitCode(0);
 
     assertThat(vault.write("ca/issue/by-id", "{'common_name':'web'}").has("certificate")).isTrue();
   }
@@ -264,26 +262,27 @@ final class AdviceIT {
 
   @Test
   void historyOfAPasswordHasNoCommandThatWouldKeepIt() {
-    String password = output(cluster.script("diff --since 3h --path auth/userpass/"), 0);
+    String password =
+        cluster.script("diff --since 3h --path auth/userpass/").assertExitCode(0).output();
     String folder =
-        output(
-            cluster.script(
-                "diff --since 6h --path ssh/ --path secret/carry/a --path secret/saved/early"),
-            0);
+        cluster
+            .script("diff --since 6h --path ssh/ --path secret/carry/a --path secret/saved/early")
+            .assertExitCode(0)
+            .output();
 
     assertThat(password).contains("only revert those with --old-credentials");
     assertThat(commands(password + folder, " recover ")).isEmpty();
     assertThat(commands(folder, " undo ")).hasSize(1);
     assertThat(
             commands(
-                output(cluster.script("diff --since 6h --path plain/jump"), 0),
+                cluster.script("diff --since 6h --path plain/jump").assertExitCode(0).output(),
                 "recover plain/jump --overwrite"))
         .hasSize(1);
   }
 
   @Test
   void scriptLearnsThatOlderSnapshotsMayHaveMore() {
-    assertThat(output(cluster.script("recover secret/script/ --yes"), 0))
+    assertThat(cluster.script("recover secret/script/ --yes").assertExitCode(0).output())
         .contains("deleted earlier. To recover those, choose an older snapshot with --snapshot.");
   }
 
@@ -292,7 +291,7 @@ final class AdviceIT {
     Path file = vault.file("saved.json");
     run(3, "recover secret/saved/ --exclude secret/saved/new", "o", "s " + file, "q");
 
-    output(cluster.script("recover --yes --plan " + file), 0);
+    cluster.script("recover --yes --plan " + file).assertExitCode(0);
 
     assertThat(
             Stream.of("early", "recent", "new").map(name -> vault.has("secret/data/saved/" + name)))

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +64,7 @@ final class KeptEditsIT {
   }
 
   private static List<PrintedCommand> undosOfferedFor(String path) {
-    String screen = output(cluster.atPrompt("recover " + path, "o", "q"), 3);
+    String screen = cluster.atPrompt("recover " + path, "o", "q").assertExitCode(3).output();
     assertThat(screen).contains("Found s3://");
     return PrintedCommand.allIn(screen).stream()
         .filter(command -> command.arguments().getFirst().equals("undo"))
@@ -77,7 +76,7 @@ final class KeptEditsIT {
     for (String path : List.of(GROUP, ROLE, "secret/limits")) {
       List<String> words = undosOfferedFor(path).getFirst().arguments();
       assertThat(words.get(2)).endsWith(cluster.key(2));
-      output(cluster.atPrompt(String.join(" ", words), "127.0.0.1"), 0);
+      cluster.atPrompt(String.join(" ", words), "127.0.0.1").assertExitCode(0);
     }
 
     assertThat(Json.texts(vault.read(GROUP), "member_entity_ids")).hasSameElementsAs(people);
@@ -95,8 +94,10 @@ final class KeptEditsIT {
   @Test
   void laterEditOfAPolicyGetsAWarningWithoutACommand() {
     String screen =
-        output(
-            cluster.atPrompt("recover sys/policies/acl/once sys/policies/acl/text", "o", "q"), 3);
+        cluster
+            .atPrompt("recover sys/policies/acl/once sys/policies/acl/text", "o", "q")
+            .assertExitCode(3)
+            .output();
 
     assertThat(BackedUpCluster.unwrapped(screen))
         .containsOnlyOnce("also reverts edits")
@@ -114,11 +115,13 @@ final class KeptEditsIT {
     cluster.put("rotated", "wrong");
     String undo = "undo %s --path secret/rotated --dry-run".formatted(start);
 
-    PastedVaultCommands.run(output(cluster.script(undo), 0), vault.variables());
+    PastedVaultCommands.run(cluster.script(undo).assertExitCode(0).output(), vault.variables());
 
     assertThat(cluster.get("rotated")).isEqualTo("rotated");
     vault.write("secret/delete/rotated", "{'versions':[2]}");
-    assertThat(output(cluster.script(undo), 0)).contains("also reverts").doesNotContain("rollback");
+    assertThat(cluster.script(undo).assertExitCode(0).output())
+        .contains("also reverts")
+        .doesNotContain("rollback");
   }
 
   @Test
@@ -165,11 +168,11 @@ final class KeptEditsIT {
               snapshot,
               "--dry-run");
 
-      assertThat(output(wrong, 3))
+      assertThat(wrong.assertExitCode(3).output())
           .containsSubsequence("is from another cluster", "VAULT_ADDR", "! " + role)
           .doesNotContain("--whole");
     }
-    output(vault.recover(snapshot, role), 0);
+    vault.recover(snapshot, role).assertExitCode(0);
     assertThat(vault.has(role)).isTrue();
   }
 
@@ -189,11 +192,11 @@ final class KeptEditsIT {
     String snapshot = snapshotBeforeLosing("kv/plan/a", "kv/plan/b", "kv/plan/c");
     String lines = "- kv/plan/a\n  + kv/plan/b\n  + kv/plan/c\n";
 
-    assertThat(output(vault.recover(snapshot, pathFile(lines)), 0))
+    assertThat(vault.recover(snapshot, pathFile(lines)).assertExitCode(0).output())
         .containsSubsequence("Ignored 2 lines", "Apply?", "Ignored 2 lines", "change + to -");
     assertThat(vault.admin().list("kv/plan")).containsExactly("a");
 
-    output(vault.recover(snapshot, pathFile(lines.replace('+', '-'))), 0);
+    vault.recover(snapshot, pathFile(lines.replace('+', '-'))).assertExitCode(0);
     assertThat(vault.admin().list("kv/plan")).hasSize(3);
   }
 
@@ -201,9 +204,9 @@ final class KeptEditsIT {
   void nameWithASpaceNeedsQuotes() throws IOException {
     String snapshot = snapshotBeforeLosing("kv/space/db", "kv/space/db%20old");
 
-    assertThat(output(vault.recover(snapshot, pathFile("- kv/space/db old")), 2))
+    assertThat(vault.recover(snapshot, pathFile("- kv/space/db old")).assertExitCode(2).output())
         .contains("quotes");
-    output(vault.recover(snapshot, pathFile("- 'kv/space/db old'")), 0);
+    vault.recover(snapshot, pathFile("- 'kv/space/db old'")).assertExitCode(0);
 
     assertThat(vault.admin().list("kv/space")).containsExactly("db old");
   }
@@ -213,9 +216,12 @@ final class KeptEditsIT {
     String snapshot = snapshotBeforeLosing("kv/app/a", "kv/app/b");
 
     String option =
-        output(vault.undo(snapshot, pathFile("kv/app/")), 2)
+        vault
+            .undo(snapshot, pathFile("kv/app/"))
+            .assertExitCode(2)
+            .output()
             .replaceFirst("(?s).* --path (\\S+).*", "--path=$1");
-    output(vault.undo(snapshot, option), 0);
+    vault.undo(snapshot, option).assertExitCode(0);
 
     assertThat(vault.admin().list("kv/app")).hasSize(2);
   }
@@ -234,16 +240,19 @@ final class KeptEditsIT {
     assertThat(vault.diff(incident[0], incident[1], "--path=new/roles/a"))
         .contains("- old/roles/a")
         .doesNotContain("- old/roles/b");
-    output(
-        vault.undo(incident[0], incident[1], "--path=new/roles/a", pathFile("- new/roles/b")), 0);
+    vault
+        .undo(incident[0], incident[1], "--path=new/roles/a", pathFile("- new/roles/b"))
+        .assertExitCode(0);
     assertThat(vault.admin().list("new/roles")).containsExactly("a", "b");
-    output(vault.undo(incident[0], incident[1], "--path=old/roles/", "--exclude=new/roles/d"), 0);
+    vault
+        .undo(incident[0], incident[1], "--path=old/roles/", "--exclude=new/roles/d")
+        .assertExitCode(0);
     assertThat(vault.admin().list("new/roles")).containsExactly("a", "b", "c");
   }
 
   @Test
   void wildcardGetsNoSuggestion() {
-    assertThat(output(vault.recover(vault.snapshot(), "secret/data/+/child"), 3))
+    assertThat(vault.recover(vault.snapshot(), "secret/data/+/child").assertExitCode(3).output())
         .contains("Wildcards aren't supported")
         .doesNotContain("secret/+", "parent/child");
   }
@@ -260,10 +269,9 @@ final class KeptEditsIT {
     String snapshot = vault.snapshot();
     vault.delete(item);
 
-    output(
-        cluster.atPrompt(
-            "recover https://127.0.0.1%s --snapshot %s".formatted(url, snapshot), "y", "y"),
-        0);
+    cluster
+        .atPrompt("recover https://127.0.0.1%s --snapshot %s".formatted(url, snapshot), "y", "y")
+        .assertExitCode(0);
 
     assertThat(vault.has(item)).isTrue();
   }

@@ -3,7 +3,6 @@ package vaultsnapshot.cli.recover.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.BackedUpCluster.commands;
 import static vaultsnapshot.support.operator.BackedUpCluster.unwrapped;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -96,7 +95,7 @@ final class NextStepsIT {
 
   @Test
   void historySuggestsTheOnlyIntervalWithSomethingToRevert() {
-    String screen = output(cluster.script("diff --since 90m"), 0);
+    String screen = cluster.script("diff --since 90m").assertExitCode(0).output();
 
     assertThat(commands(screen, "vault-snapshot"))
         .hasSize(2)
@@ -111,7 +110,7 @@ final class NextStepsIT {
             cluster.script("diff --since 6h"),
             cluster.atPrompt("diff --since 6h --path identity/"),
             cluster.atPrompt("diff --since 45m"))) {
-      assertThat(output(result, 0))
+      assertThat(result.assertExitCode(0).output())
           .contains("any row's FROM and UNTIL")
           .doesNotContain("vault-snapshot undo", "vault-snapshot diff");
     }
@@ -130,7 +129,11 @@ final class NextStepsIT {
             .orElseThrow()
             .split(" +", -1);
 
-    assertThat(output(cluster.script("undo %s %s --confirm %s".formatted(row[0], row[1], HOST)), 0))
+    assertThat(
+            cluster
+                .script("undo %s %s --confirm %s".formatted(row[0], row[1], HOST))
+                .assertExitCode(0)
+                .output())
         .contains("4 to update");
 
     assertThat(POLICIES)
@@ -190,7 +193,7 @@ final class NextStepsIT {
     assertThat(List.of(item.out() + item.err(), whole.out() + whole.err()))
         .allSatisfy(text -> assertThat(text).contains("'restore'", "bao namespace create"));
     vault.write("sys/namespaces/shop", "{}");
-    output(vault.follow(whole.out()), 0);
+    vault.follow(whole.out()).assertExitCode(0);
     assertThat(vault.read("shop/kv/app", "value")).isEqualTo("right");
     assertThat(vault.read("shop/sys/policies/acl/app", "policy")).isEqualTo("# right");
   }
@@ -221,7 +224,8 @@ final class NextStepsIT {
     Result denied = recoverWith(rules, snapshot, "transit/keys/");
     assertThat(denied.err()).containsOnlyOnce("First denied request: write 'transit/restore/a'");
 
-    output(recoverWith(rules + rule("transit/restore/*", "update"), snapshot, "transit/keys/"), 0);
+    recoverWith(rules + rule("transit/restore/*", "update"), snapshot, "transit/keys/")
+        .assertExitCode(0);
     assertThat(
             vault
                 .write("transit/decrypt/a", "{'ciphertext':'%s'}", ciphertext)
@@ -254,7 +258,7 @@ final class NextStepsIT {
             + rule("pki/key/*", "read update")
             + rule("pki/config/issuers", "read update")
             + rule("pki/cert/*", "read");
-    output(recoverWith(rules + documented, snapshot, "pki/issuer/ca"), 0);
+    recoverWith(rules + documented, snapshot, "pki/issuer/ca").assertExitCode(0);
     assertThat(
             vault.write("pki/issue/web", "{'common_name':'web'}").get("issuing_ca").getAsString())
         .isEqualTo(certificate);
@@ -267,7 +271,8 @@ final class NextStepsIT {
     cluster.put("team/db", "current");
     String rules = rule("secret/+/team/*", "create read update list");
 
-    String text = output(recoverWith(rules, snapshot, "secret/team/db", "--overwrite"), 0);
+    String text =
+        recoverWith(rules, snapshot, "secret/team/db", "--overwrite").assertExitCode(0).output();
 
     assertThat(cluster.get("team/db")).isEqualTo("old");
     assertThat(text).contains("That fails if the mount's max_versions");
@@ -324,7 +329,7 @@ final class NextStepsIT {
         vault.around(
             () -> vault.write(role + "/secret-id/destroy", "{'secret_id':'%s'}", secretId));
 
-    output(vault.undo(incident[0], incident[1], "--old-credentials", role), 0);
+    vault.undo(incident[0], incident[1], "--old-credentials", role).assertExitCode(0);
 
     JsonObject login =
         vault.logIn("auth/approle/login", "{'role_id':'%s','secret_id':'%s'}", roleId, secretId);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +83,7 @@ final class RefusalAdviceIT {
   }
 
   private static List<String> advice(Result refusal) {
-    return BackedUpCluster.commands(output(refusal, 2), " undo ");
+    return BackedUpCluster.commands(refusal.assertExitCode(2).output(), " undo ");
   }
 
   private static void paste(String command) throws IOException, InterruptedException {

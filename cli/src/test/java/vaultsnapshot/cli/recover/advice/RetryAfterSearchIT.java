@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,12 +46,12 @@ final class RetryAfterSearchIT {
             .distinct()
             .toList();
     assertThat(retries).as(screen).hasSize(1);
-    output(cluster.atPrompt(String.join(" ", retries.getFirst().arguments()), answers), 0);
+    cluster.atPrompt(String.join(" ", retries.getFirst().arguments()), answers).assertExitCode(0);
   }
 
   @Test
   void renamedGroupStaysBesideTheOriginal() {
-    String screen = output(cluster.atPrompt("recover " + GROUP, "y"), 3);
+    String screen = cluster.atPrompt("recover " + GROUP, "y").assertExitCode(3).output();
     vault.write("identity/group/id/" + vault.id("group", "dev"), "{'name':'dev-new'}");
 
     pasteRetry(screen, "n", "y");

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.dialogs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.dialogs.SmallTerminal.packed;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,9 +160,15 @@ final class PromptsIT {
   @Tag("vault")
   void questionsWithAutoUnsealShowWhatTheyAreAbout() throws Exception {
     try (BackedUpCluster own =
-            new BackedUpCluster(1, LocalCluster.start(Product.VAULT, 1, "prompts-own"));
+            new BackedUpCluster(
+                1,
+                LocalCluster.builder().product(Product.VAULT).autoUnseal("prompts-own").start());
         OperatedCluster other =
-            new OperatedCluster(LocalCluster.start(Product.VAULT, 1, "prompts-other"))) {
+            new OperatedCluster(
+                LocalCluster.builder()
+                    .product(Product.VAULT)
+                    .autoUnseal("prompts-other")
+                    .start())) {
       own.vault.enable("secret", "kv2");
       own.put("app", "right");
       own.backUpUntil(1);
@@ -189,7 +194,7 @@ final class PromptsIT {
             .containsIgnoringCase("downtime");
       }
 
-      output(own.script("restore --move --no-backup --confirm 127.0.0.1 " + foreign), 0);
+      own.script("restore --move --no-backup --confirm 127.0.0.1 " + foreign).assertExitCode(0);
       for (SmallTerminal terminal : SmallTerminal.values()) {
         assertThat(
                 terminal

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -38,19 +37,13 @@ final class ChangedAfterPlanIT {
   private static LocalCluster cluster;
   private static BaoApi api;
 
-  private final TestCommandLine cli =
-      new TestCommandLine(
-          Map.of(
-              "VAULT_ADDR", cluster.vaultAddress(),
-              "VAULT_CACERT", folder.resolve("ca.pem").toString(),
-              "VAULT_TOKEN", cluster.keys().rootToken()));
+  private final TestCommandLine cli = new TestCommandLine(cluster.variables());
   private String snapshot = "";
 
   @BeforeAll
   static void start() {
     cluster = LocalCluster.start(1);
     api = cluster.admin();
-    cluster.ca().writePem(folder.resolve("ca.pem"));
   }
 
   @AfterAll

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,9 +129,9 @@ final class FailedWritesIT {
     variables.put("XDG_STATE_HOME", state.toString());
 
     String output =
-        OperatedCluster.output(
-            run(new TestCommandLine(variables), "recover", snapshot, "kv/" + name),
-            forwards ? 0 : 3);
+        run(new TestCommandLine(variables), "recover", snapshot, "kv/" + name)
+            .assertExitCode(forwards ? 0 : 3)
+            .output();
 
     assertThat(output.contains("no rollback command")).as(output).isEqualTo(needsStep && !forwards);
     try (Stream<Path> files = Files.walk(state)) {
@@ -158,7 +157,7 @@ final class FailedWritesIT {
 
     Result first = run(new TestCommandLine(variables), command, snapshot, policy);
 
-    assertThat(OperatedCluster.output(first, isOpenBao ? 2 : 0))
+    assertThat(first.assertExitCode(isOpenBao ? 2 : 0).output())
         .contains("VAULT_NAMESPACE and BAO_NAMESPACE");
     assertThat(vault.has(path)).isEqualTo(!isOpenBao);
     vault.delete(path);
@@ -171,7 +170,7 @@ final class FailedWritesIT {
         .isZero();
     variables.put("BAO_NAMESPACE", isOpenBao ? name + "/" : "root");
     Result second = run(new TestCommandLine(variables), command, snapshot, policy);
-    assertThat(OperatedCluster.output(second, 0)).doesNotContain("and BAO_NAMESPACE");
+    assertThat(second.assertExitCode(0).output()).doesNotContain("and BAO_NAMESPACE");
     assertThat(vault.has(path)).isTrue();
   }
 
@@ -258,7 +257,9 @@ final class FailedWritesIT {
     connection.failOnce((name + "/" + failing)::equals, Fault.UNAVAILABLE);
 
     assertThat(
-            output(run(connection.cli(), "undo", snapshot), 3)
+            run(connection.cli(), "undo", snapshot)
+                .assertExitCode(3)
+                .output()
                 .contains("vault write " + name + "/undelete/a versions=1"))
         .isEqualTo(isOffered);
   }
@@ -270,7 +271,7 @@ final class FailedWritesIT {
     vault.write(role, "{'token_ttl':3600}");
     connection.failOnce(path -> path.startsWith("sys/locked-users/"), Fault.UNAVAILABLE);
 
-    assertThat(output(run(connection.cli(), "undo", snapshot), 3))
+    assertThat(run(connection.cli(), "undo", snapshot).assertExitCode(3).output())
         .contains("vault write -force sys/locked-users/" + accessor + "/unlock/")
         .doesNotContain(vault.read(role + "/role-id", "role_id"));
   }
@@ -303,7 +304,8 @@ final class FailedWritesIT {
 
     Result result = run(connection.cli(), command, snapshot, entity, "--dry-run");
 
-    assertThat(output(result, 0).contains("recreated-disabled")).isEqualTo(isDisabled);
+    assertThat(result.assertExitCode(0).output().contains("recreated-disabled"))
+        .isEqualTo(isDisabled);
   }
 
   @ParameterizedTest
@@ -435,7 +437,7 @@ final class FailedWritesIT {
           Duration.ofSeconds(30),
           () -> standby.statusOf("sys/mounts").equals(Optional.of(200)));
 
-      assertThat(output(pair.undo(snapshot), 0)).doesNotContain("restart");
+      assertThat(pair.undo(snapshot).assertExitCode(0).output()).doesNotContain("restart");
 
       assertThat(standby.statusOf("sys/mounts")).hasValue(403);
       assertThat(pair.read(policy, "cas_required")).isEqualTo("true");
@@ -450,15 +452,14 @@ final class FailedWritesIT {
     try (PostgresServer database = PostgresServer.start()) {
       String snapshot = loseMountWithStaticRole(database);
       String file = vault.file("whole.json").toString();
-      output(vault.recover(snapshot, name + "/", "--whole", "--out", file), 0);
+      vault.recover(snapshot, name + "/", "--whole", "--out", file).assertExitCode(0);
       OperatorSteps.interruptRecover(vault, snapshot, name + "/", "--whole");
 
-      output(
-          isSaved
+      (isSaved
               ? vault.run(
                   connection.cli(), List.of(), "recover", "--plan", file, "--confirm", "127.0.0.1")
-              : vault.recover(snapshot, name + "/", "--whole"),
-          0);
+              : vault.recover(snapshot, name + "/", "--whole"))
+          .assertExitCode(0);
 
       assertThat(database.accepts("app", vault.read(name + "/static-creds/app", "password")))
           .isTrue();
@@ -473,7 +474,7 @@ final class FailedWritesIT {
       String snapshot = loseMountWithStaticRole(database);
       AtomicInteger unused = connection.failOnceWith(name + "/rotate-role/app", "duplicate item");
 
-      output(vault.recover(connection.cli(), snapshot, name + "/", "--whole"), 0);
+      vault.recover(connection.cli(), snapshot, name + "/", "--whole").assertExitCode(0);
 
       assertThat(unused).hasValue(0);
       assertThat(database.accepts("app", vault.read(name + "/static-creds/app", "password")))

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -97,7 +96,7 @@ final class SafeAdviceIT {
             ? vault.undo(from, to)
             : vault.recover(from, method + "/", "--whole");
 
-    assertThat(output(blocked, 3))
+    assertThat(blocked.assertExitCode(3).output())
         .containsSubsequence("may stop working", "role/payroll", "role/app0", "vault auth move");
   }
 
@@ -109,10 +108,10 @@ final class SafeAdviceIT {
     vault.enable(method, "userpass");
     vault.write(method + "/users/newcomer", "{'password':'new'}");
 
-    String conflict = output(vault.undo(period), 3);
+    String conflict = vault.undo(period).assertExitCode(3).output();
 
     assertThat(conflict).doesNotContain("move or disable");
-    assertThat(output(vault.paste(PrintedCommand.allIn(conflict).getFirst()), 3))
+    assertThat(vault.paste(PrintedCommand.allIn(conflict).getFirst()).assertExitCode(3).output())
         .containsSubsequence("may stop working", "users/newcomer", "vault auth move");
   }
 
@@ -124,10 +123,9 @@ final class SafeAdviceIT {
         .forEach(secret -> put(name + prefix + secret, secret));
     String staging = name + "/staging/";
 
-    output(
-        vault.recover(
-            cliIn(""), vault.snapshot(), name + "/production/", "--to", staging, "--overwrite"),
-        0);
+    vault
+        .recover(cliIn(""), vault.snapshot(), name + "/production/", "--to", staging, "--overwrite")
+        .assertExitCode(0);
 
     assertThat(revertFile()).contains(step);
     assertThat(revertFile().lines().filter(line -> line.contains("stays")))
@@ -145,7 +143,7 @@ final class SafeAdviceIT {
     vault.enable(name, "kv1");
     put(name + "/new", "new");
 
-    output(repair("undo", snapshot, name + "/"), 0);
+    repair("undo", snapshot, name + "/").assertExitCode(0);
 
     assertThat(revertFile()).contains("first move " + name + "/").doesNotContain("stays");
   }
@@ -175,7 +173,7 @@ final class SafeAdviceIT {
     vault.delete(group);
     connection.failAtGateway(504, false);
 
-    String result = output(repair("recover", snapshot, group), 3);
+    String result = repair("recover", snapshot, group).assertExitCode(3).output();
 
     assertThat(vault.has(group)).isFalse();
     assertThat(result).contains("may still arrive").doesNotContain("This run created");
@@ -285,7 +283,7 @@ final class SafeAdviceIT {
 
     assertThat(refused.exitCode()).isNotZero();
     assertThat(refused.out() + refused.err()).contains("--live-version");
-    output(recoverFirstVersion(namespace, path), 0);
+    recoverFirstVersion(namespace, path).assertExitCode(0);
     assertThat(get(name + "/kv/data/db")).isEqualTo("right");
   }
 
@@ -301,7 +299,7 @@ final class SafeAdviceIT {
             ? recoverFirstVersion(name, "kv/db")
             : recoverFirstVersion("", name + "/kv/db");
 
-    assertThat(output(refused, 3))
+    assertThat(refused.assertExitCode(3).output())
         .contains("Unseal the namespace " + name)
         .doesNotContain("Unseal the node");
   }

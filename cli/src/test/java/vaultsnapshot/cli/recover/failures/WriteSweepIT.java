@@ -167,8 +167,7 @@ final class WriteSweepIT {
 
   private static List<String> save(List<String> command) {
     String file = vault.file("plan.json").toString();
-    OperatedCluster.output(
-        run(Stream.concat(command.stream(), Stream.of("--out", file)).toList()), 0);
+    run(Stream.concat(command.stream(), Stream.of("--out", file)).toList()).assertExitCode(0);
     return List.of(command.getFirst(), "--plan", file);
   }
 

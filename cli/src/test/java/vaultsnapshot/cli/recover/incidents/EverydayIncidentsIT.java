@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.incidents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.BackedUpCluster.commands;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -132,7 +131,7 @@ final class EverydayIncidentsIT {
   }
 
   private static String run(String command, String... answers) {
-    return output(cluster.atPrompt(command, answers), 0);
+    return cluster.atPrompt(command, answers).assertExitCode(0).output();
   }
 
   @Test
@@ -273,11 +272,12 @@ final class EverydayIncidentsIT {
       })
   void translationIsOnlyNamedWith(String options) {
     assertThat(
-            output(
-                cluster.atPrompt(
+            cluster
+                .atPrompt(
                     "recover secret/data/lost/* --snapshot %s %s"
-                        .formatted(cluster.key(3), options)),
-                3))
+                        .formatted(cluster.key(3), options))
+                .assertExitCode(3)
+                .output())
         .contains("use secret/lost/ instead")
         .doesNotContain("Continue with");
     assertThat(vault.has("secret/data/lost/a")).isFalse();
@@ -286,12 +286,13 @@ final class EverydayIncidentsIT {
   @Test
   void scriptWithAUrlGetsItsPathAndNoUnrelatedAdvice() {
     assertThat(
-            output(
-                vault.recover(
+            vault
+                .recover(
                     vault.withToken(vault.logInWithPolicy("default")),
                     vault.snapshot(),
-                    UI + "lost%2Fa/details"),
-                3))
+                    UI + "lost%2Fa/details")
+                .assertExitCode(3)
+                .output())
         .contains("use secret/lost/a as the path")
         .doesNotContain("https:/*", "other/details");
   }
@@ -305,7 +306,8 @@ final class EverydayIncidentsIT {
     "undo --path secret/data/lost/*, 3, secret/lost/"
   })
   void commandThatFindsNothingNamesTheTranslation(String command, int exitCode, String meant) {
-    assertThat(output(cluster.atPrompt(command), exitCode)).contains("use " + meant + " ");
+    assertThat(cluster.atPrompt(command).assertExitCode(exitCode).output())
+        .contains("use " + meant + " ");
   }
 
   private static String paste(String screen, String text, String... answers) {
@@ -318,7 +320,7 @@ final class EverydayIncidentsIT {
     for (String screen :
         List.of(
             run("recover secret/intact", "y"),
-            output(cluster.script("recover secret/intact"), 0))) {
+            cluster.script("recover secret/intact").assertExitCode(0).output())) {
       List<String> suggested = commands(screen, "vault-snapshot");
 
       assertThat(suggested.getFirst()).contains(" diff ");
@@ -369,8 +371,8 @@ final class EverydayIncidentsIT {
 
   @Test
   void excludeTakesThePathThatThePlanPrintsForAMovedMount() {
-    output(cluster.atPrompt("recover before/ --exclude after/typo", "y", "y"), 2);
-    output(cluster.atPrompt("recover before/ --exclude secret/b", "y", "y"), 2);
+    cluster.atPrompt("recover before/ --exclude after/typo", "y", "y").assertExitCode(2);
+    cluster.atPrompt("recover before/ --exclude secret/b", "y", "y").assertExitCode(2);
 
     assertThat(run("recover before/ --exclude after/b", "y", "y", "n")).contains("+ after/a");
     assertThat(Stream.of("after/a", "after/b").filter(vault::has)).containsExactly("after/a");

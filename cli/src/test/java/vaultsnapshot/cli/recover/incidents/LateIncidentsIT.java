@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.BackedUpCluster.commands;
 import static vaultsnapshot.support.operator.BackedUpCluster.height;
 import static vaultsnapshot.support.operator.BackedUpCluster.unwrapped;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Files;
@@ -158,7 +157,7 @@ final class LateIncidentsIT {
   void olderContinuesFromATime() {
     Result result = cluster.atPrompt("recover plain/job", "o 3w", "o yesterday", "o 7h", "o", "y");
 
-    assertThat(output(result, 0))
+    assertThat(result.assertExitCode(0).output())
         .contains(
             "No snapshot is that old", "followed by a time", cluster.key(7), "found no other plan")
         .doesNotContain(cluster.key(4), "yesterday");
@@ -167,7 +166,7 @@ final class LateIncidentsIT {
 
   @Test
   void olderKeepsWhatWasExcludedAtThePrompt() {
-    output(cluster.atPrompt("recover secret/narrow/", "e secret/narrow/c", "o", "y"), 0);
+    cluster.atPrompt("recover secret/narrow/", "e secret/narrow/c", "o", "y").assertExitCode(0);
 
     assertThat(Stream.of("a", "b", "c").map(name -> vault.has("secret/data/narrow/" + name)))
         .containsExactly(true, true, false);
@@ -190,7 +189,8 @@ final class LateIncidentsIT {
 
   @Test
   void oldCredentialsAreSuggestedBeforeTheQuestion() {
-    String screen = output(cluster.atPrompt("recover auth/people/users/ann", "y", "q"), 3);
+    String screen =
+        cluster.atPrompt("recover auth/people/users/ann", "y", "q").assertExitCode(3).output();
 
     assertThat(screen).containsSubsequence(cluster.key(3), "type its host name");
     assertThat(commands(screen, "--old-credentials"))
@@ -202,9 +202,9 @@ final class LateIncidentsIT {
   @Test
   void planThatASearchHasFoundCanBeSaved() {
     Path file = vault.file("found.json");
-    output(cluster.atPrompt("recover auth/people/users/ann", "y", "s " + file, "q"), 3);
+    cluster.atPrompt("recover auth/people/users/ann", "y", "s " + file, "q").assertExitCode(3);
 
-    assertThat(output(cluster.script("recover --dry-run --plan " + file), 0))
+    assertThat(cluster.script("recover --dry-run --plan " + file).assertExitCode(0).output())
         .contains("1 to update");
   }
 
@@ -235,7 +235,7 @@ final class LateIncidentsIT {
               "recover",
               "auth/people/users/ann");
 
-      assertThat(output(result, 3)).contains(cluster.key(3));
+      assertThat(result.assertExitCode(3).output()).contains(cluster.key(3));
       // Each takes two requests, because the CLI first reads only its beginning.
       assertThat(snapshots).hasValue(2 * 2);
     }
@@ -301,14 +301,14 @@ final class LateIncidentsIT {
     assertThat(beforeQuestion.get())
         .contains("isn't in this snapshot")
         .doesNotContain("Did you mean");
-    assertThat(output(result, 3))
+    assertThat(result.assertExitCode(3).output())
         .contains("Did you mean secret/web/env?")
         .containsOnlyOnce("isn't in this snapshot");
   }
 
   @Test
   void typoIsExplainedOnceAfterASearchInVain() {
-    assertThat(output(cluster.atPrompt("recover secret/wbe/env", "y"), 3))
+    assertThat(cluster.atPrompt("recover secret/wbe/env", "y").assertExitCode(3).output())
         .containsOnlyOnce("Did you mean");
   }
 
@@ -336,7 +336,7 @@ final class LateIncidentsIT {
   void scriptGetsAHintInsteadOfAQuestion() {
     Result result = cluster.script("recover secret/script/");
 
-    assertThat(output(result, 0)).doesNotContain("[y/N]");
+    assertThat(result.assertExitCode(0).output()).doesNotContain("[y/N]");
     assertThat(commands(result.out(), "--overwrite"))
         .singleElement()
         .asString()

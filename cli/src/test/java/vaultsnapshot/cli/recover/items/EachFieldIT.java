@@ -50,8 +50,9 @@ final class EachFieldIT {
   @AutoClose
   private final OperatedCluster vault =
       new OperatedCluster(
-          LocalCluster.start(
-              1, configuration -> configuration.addProperty("raw_storage_endpoint", true)));
+          LocalCluster.builder()
+              .configure(configuration -> configuration.addProperty("raw_storage_endpoint", true))
+              .start());
 
   @AutoClose private final VaultClient client;
   private final RoleTrials roles;

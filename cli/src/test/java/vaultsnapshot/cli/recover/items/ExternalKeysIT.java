@@ -1,10 +1,8 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,8 +25,8 @@ final class ExternalKeysIT {
 
   @BeforeAll
   static void start() {
-    vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
-    kms = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
+    vault = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
+    kms = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
     kms.enable("transit", "transit");
     List.of("one", "two").forEach(key -> kms.write("transit/keys/" + key, "{'type':'ecdsa-p256'}"));
   }
@@ -50,7 +48,7 @@ final class ExternalKeysIT {
                 "token",
                 kms.cluster().keys().rootToken(),
                 "tls_ca_cert_bytes",
-                Files.readString(kms.file("ca.pem"))));
+                kms.cluster().ca().pem()));
     for (String key : List.of("one", "two")) {
       vault.write(CONFIGS + mount + "/keys/" + key, "{'name':'%s','version':1}", key);
       vault.write(CONFIGS + mount + "/keys/" + key + "/grants/" + mount, "{}");
@@ -78,7 +76,8 @@ final class ExternalKeysIT {
     assertThat(JsonPlan.of(vault.recover(before, command + "/", "--json"), 0).changes()).isEmpty();
     vault.delete(command + "/keys/app");
 
-    output(command.equals("undo") ? vault.undo(before) : vault.recover(before, "recover/"), 0);
+    (command.equals("undo") ? vault.undo(before) : vault.recover(before, "recover/"))
+        .assertExitCode(0);
 
     assertThat(
             Json.flag(
@@ -111,13 +110,14 @@ final class ExternalKeysIT {
     String before = vault.snapshot();
     vault.delete(CONFIGS + "lost");
 
-    assertThat(output(vault.recover(before, "lost/"), 3)).contains(CONFIGS + "lost/keys/one");
-    assertThat(output(vault.recover(before, CONFIGS + "lost", "--dry-run"), 3))
+    assertThat(vault.recover(before, "lost/").assertExitCode(3).output())
         .contains(CONFIGS + "lost/keys/one");
-    output(vault.recover(before, CONFIGS + "lost/keys/one", "--dry-run"), 3);
+    assertThat(vault.recover(before, CONFIGS + "lost", "--dry-run").assertExitCode(3).output())
+        .contains(CONFIGS + "lost/keys/one");
+    vault.recover(before, CONFIGS + "lost/keys/one", "--dry-run").assertExitCode(3);
     assertThat(JsonPlan.of(vault.undo(before, "--dry-run", "--json"), 0).flagged("pause"))
         .hasSize(3);
-    assertThat(output(vault.recover(before, "sys/external-keys/"), 0))
+    assertThat(vault.recover(before, "sys/external-keys/").assertExitCode(0).output())
         .doesNotContain(kms.cluster().keys().rootToken());
 
     assertThat(sign("lost")).startsWith("vault:v1:");
@@ -145,10 +145,11 @@ final class ExternalKeysIT {
           "deleted/keys/generate/kms", "{'key_name':'newer','external_key_ref':'deleted:two'}");
     }
 
-    assertThat(output(vault.recover(before, mount + "/"), 3)).contains("external key", "--exact");
+    assertThat(vault.recover(before, mount + "/").assertExitCode(3).output())
+        .contains("external key", "--exact");
     assertThat(vault.has(mount + "/issuer/root")).isFalse();
     assertThat(vault.has("sys/mounts/" + mount)).isEqualTo(mount.equals("deleted"));
-    output(vault.recover(before, mount + "/", "--exact"), 0);
+    vault.recover(before, mount + "/", "--exact").assertExitCode(0);
 
     vault.write(mount + "/issue/web", "{'common_name':'web'}");
     assertThat(vault.has(mount + "/key/newer")).isEqualTo(mount.equals("deleted"));
@@ -161,7 +162,7 @@ final class ExternalKeysIT {
         .isOne();
     vault.delete("pki/issuer/root");
 
-    output(vault.recover(before, "pki/issuer/root"), 0);
+    vault.recover(before, "pki/issuer/root").assertExitCode(0);
 
     vault.write("pki/issue/web", "{'common_name':'web'}");
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -54,13 +53,13 @@ final class HalfDisabledEngineIT {
 
   @Test
   void snapshotOfThatStateIsRefused() {
-    assertThat(output(recover(halfDisabled, "database/roles/"), ExitCode.FAILED))
+    assertThat(recover(halfDisabled, "database/roles/").assertExitCode(ExitCode.FAILED).output())
         .contains("database/ was being disabled or moved");
   }
 
   @Test
   void engineComesBackAndWorksWithTheCurrentPassword() {
-    assertThat(output(recover(before, "--whole", "database/"), ExitCode.FAILED))
+    assertThat(recover(before, "--whole", "database/").assertExitCode(ExitCode.FAILED).output())
         .containsPattern("vault write (-namespace=team/child )?database/config/db password=-");
 
     vault.write(NAMESPACE + "database/config/db", "{'password':'changed'}");

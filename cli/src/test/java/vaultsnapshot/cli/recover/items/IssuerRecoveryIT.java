@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +36,7 @@ final class IssuerRecoveryIT {
     OperatorSteps.interruptRecover(vault, before, "ca/issuer/root", "--exact");
 
     // On a terminal, the first run can have paused without --exact.
-    output(vault.recover(before, "ca/issuer/root"), 0);
+    vault.recover(before, "ca/issuer/root").assertExitCode(0);
 
     assertThat(vault.read("ca/issuer/root/crl", "crl")).contains("BEGIN X509 CRL");
   }
@@ -49,12 +48,12 @@ final class IssuerRecoveryIT {
     String before = snapshotWithCa("other");
     vault.delete("other/issuer/root");
     String plan = vault.file("plan.json").toString();
-    output(vault.undo(before, "--out", plan), 0);
-    output(
-        vault.undoUntil(text -> text.contains(PauseProgress.text(Stage.APPLYING)), "--plan", plan),
-        3);
+    vault.undo(before, "--out", plan).assertExitCode(0);
+    vault
+        .undoUntil(text -> text.contains(PauseProgress.text(Stage.APPLYING)), "--plan", plan)
+        .assertExitCode(3);
 
-    output(vault.undo("--plan", plan), 0);
+    vault.undo("--plan", plan).assertExitCode(0);
 
     assertThat(vault.read("other/issuer/root/crl", "crl")).contains("BEGIN X509 CRL");
   }
@@ -64,7 +63,7 @@ final class IssuerRecoveryIT {
     String before = snapshotWithCa("pki");
     vault.delete("sys/mounts/pki");
 
-    output(vault.recover(before, "pki/config/issuers", "pki/issuer/root"), 0);
+    vault.recover(before, "pki/config/issuers", "pki/issuer/root").assertExitCode(0);
 
     assertThat(vault.read("pki/config/issuers", "default"))
         .isEqualTo(vault.read("pki/issuer/root", "issuer_id"));

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
@@ -33,7 +32,7 @@ final class LdapRecoveryIT {
   @BeforeAll
   static void start() {
     ldap = LdapServer.start();
-    vault = new OperatedCluster(LocalCluster.start(Product.VAULT, 1));
+    vault = new OperatedCluster(LocalCluster.builder().product(Product.VAULT).start());
   }
 
   private static void enable(String engine, String... accounts) {
@@ -76,7 +75,7 @@ final class LdapRecoveryIT {
           vault.delete("sys/mounts/whole");
         });
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     checkOut("whole", "ann");
     assertThat(ldap.accepts("app", passwordOfRole("whole"))).isTrue();
@@ -88,7 +87,7 @@ final class LdapRecoveryIT {
     String[] incident = vault.around(() -> writeLibrary("edited/library/team/pool", "bob"));
     String borrowed = checkOut("edited", "bob");
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     checkOut("edited", "cat");
     assertThat(ldap.accepts("bob", borrowed)).isTrue();
@@ -105,7 +104,7 @@ final class LdapRecoveryIT {
     vault.delete("sys/mounts/gone", "kept/static-role/team/app", "kept/library/team/pool");
     OperatorSteps.interruptRecover(vault, before, "gone/", "kept/");
 
-    output(vault.recover(before, "gone/", "kept/"), 0);
+    vault.recover(before, "gone/", "kept/").assertExitCode(0);
 
     checkOut("gone", "dan");
     checkOut("kept", "eve");
@@ -119,7 +118,7 @@ final class LdapRecoveryIT {
     addStaticRole("healthy", "api");
     String password = passwordOfRole("healthy");
 
-    output(vault.recover(vault.snapshot(), "healthy/"), 0);
+    vault.recover(vault.snapshot(), "healthy/").assertExitCode(0);
 
     assertThat(passwordOfRole("healthy")).isEqualTo(password);
   }
@@ -131,7 +130,7 @@ final class LdapRecoveryIT {
     vault.delete("locked/library/team/pool");
     vault.write("locked/config", "{'bindpass':'wrong'}");
 
-    String output = output(vault.recover(before, "locked/library/team/pool"), 3);
+    String output = vault.recover(before, "locked/library/team/pool").assertExitCode(3).output();
 
     String checkIn = "locked/library/manage/team/pool/check-in";
     assertThat(output).contains("vault write " + checkIn + " service_account_names=gus");
@@ -186,15 +185,16 @@ final class LdapRecoveryIT {
     vault.write("auth/ida/groups/dev", "{'policies':'admin'}");
 
     assertThat(
-            output(
-                vault.run(
+            vault
+                .run(
                     TestCommandLine.onTerminal(vault.variables()),
                     List.of("127.0.0.1"),
                     "recover",
                     "auth/ida/groups/dev",
                     "--snapshot",
-                    before),
-                0))
+                    before)
+                .assertExitCode(0)
+                .output())
         .contains("No downtime");
     assertThat(policiesAtLogin("ida")).containsExactly("default", "web");
   }
@@ -267,9 +267,10 @@ final class LdapRecoveryIT {
     String before = vault.snapshot();
     vault.write("auth/max/groups/dev", "{'policies':'admin'}");
     String file = vault.file("group.json").toString();
-    assertThat(output(vault.undo(cannotWrite, before, "--out", file), 0)).contains("[pause]");
+    assertThat(vault.undo(cannotWrite, before, "--out", file).assertExitCode(0).output())
+        .contains("[pause]");
 
-    assertThat(output(vault.undo("--plan", file), 0)).contains("No downtime");
+    assertThat(vault.undo("--plan", file).assertExitCode(0).output()).contains("No downtime");
     assertThat(policiesAtLogin("max")).containsExactly("default", "web");
   }
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.io.IOException;
@@ -55,7 +54,9 @@ final class OneComparisonIT {
     vault.write("identity/group/name/plain", "{'policies':'b','metadata':{}}");
 
     assertThat(vault.diff(before)).contains("~ ssh/roles/user default_extensions");
-    output(vault.recover(before, "ssh/roles/user", "identity/group/name/plain", "--overwrite"), 0);
+    vault
+        .recover(before, "ssh/roles/user", "identity/group/name/plain", "--overwrite")
+        .assertExitCode(0);
 
     assertThat(vault.read("ssh/roles/user").get("default_extensions"))
         .hasToString("{\"permit-pty\":\"\"}");
@@ -71,7 +72,7 @@ final class OneComparisonIT {
     String before = vault.snapshot();
     vault.delete("soft/keys/k/soft-delete");
 
-    output(vault.recover(before, "soft/keys/k", "--overwrite"), 0);
+    vault.recover(before, "soft/keys/k", "--overwrite").assertExitCode(0);
 
     assertThat(vault.write("soft/decrypt/k", "{'ciphertext':'%s'}", text).toString())
         .contains("aGk=");
@@ -88,7 +89,8 @@ final class OneComparisonIT {
     vault.delete("legacy/metadata/db");
 
     assertThat(vault.diff(before)).contains("- secret/db");
-    assertThat(output(vault.recover(before, "secret/db"), 0)).contains("Recovered legacy/db.");
+    assertThat(vault.recover(before, "secret/db").assertExitCode(0).output())
+        .contains("Recovered legacy/db.");
 
     assertThat(vault.read("legacy/data/db").toString()).contains("old");
     assertThat(vault.read("secret/data/db").toString()).contains("of the new engine");
@@ -108,7 +110,7 @@ final class OneComparisonIT {
     Result refused = vault.recover(before, "--paths", line.toString(), "--overwrite", "--json");
     assertThat(JsonPlan.of(refused, 3).codes("apps/")).contains(Problem.MOUNT_PATH_TAKEN);
     vault.delete("sys/mounts/apps");
-    output(vault.recover(before, "--paths", line.toString(), "--overwrite"), 0);
+    vault.recover(before, "--paths", line.toString(), "--overwrite").assertExitCode(0);
 
     assertThat(vault.read("apps/data/mail").toString()).contains("later");
   }
@@ -155,7 +157,7 @@ final class OneComparisonIT {
     assertThat(written)
         .isNotEmpty()
         .allMatch(i -> vault.read(secrets + i).toString().contains("of the app"));
-    assertThat(output(result, 3))
+    assertThat(result.assertExitCode(3).output())
         .containsAnyOf("The item has changed since the plan was made", "check-and-set");
   }
 
@@ -168,10 +170,10 @@ final class OneComparisonIT {
     vault.write("pki/config/urls", "{'ocsp_servers':'http://new.example'}");
     vault.write("pki/config/crl", "{'expiry':'30h'}");
 
-    output(vault.recover(before, "pki/", "--overwrite", "--exclude", "pki/config/"), 0);
+    vault.recover(before, "pki/", "--overwrite", "--exclude", "pki/config/").assertExitCode(0);
     assertThat(vault.read("pki/config/urls").toString()).contains("new.example");
 
-    output(vault.recover(before, "pki/", "--overwrite"), 0);
+    vault.recover(before, "pki/", "--overwrite").assertExitCode(0);
     assertThat(vault.diff(before)).isEmpty();
   }
 
@@ -245,8 +247,10 @@ final class OneComparisonIT {
             .getAsString();
 
     assertThat(
-            output(
-                vault.recover(vault.withToken(token), before, "own/app/config", "own/config"), 3))
+            vault
+                .recover(vault.withToken(token), before, "own/app/config", "own/config")
+                .assertExitCode(3)
+                .output())
         .contains("own/app/config isn't in this snapshot", "Recovered own/config.")
         .doesNotContain("denied", "administrator");
 
@@ -263,7 +267,7 @@ final class OneComparisonIT {
     JsonElement options = vault.read("sys/mounts/options").get("options");
     vault.delete("sys/mounts/options");
 
-    output(vault.recover(before, "options/"), 0);
+    vault.recover(before, "options/").assertExitCode(0);
 
     assertThat(vault.read("sys/mounts/options").get("options")).isEqualTo(options);
   }

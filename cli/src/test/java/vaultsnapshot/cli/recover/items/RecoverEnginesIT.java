@@ -59,9 +59,11 @@ final class RecoverEnginesIT {
 
   @BeforeAll
   static void start() {
-    openBao = LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true));
+    openBao =
+        LocalCluster.builder()
+            .configure(node -> node.addProperty("raw_storage_endpoint", true))
+            .start();
     api = openBao.admin();
-    openBao.ca().writePem(folder.resolve("ca.pem"));
   }
 
   @AfterAll
@@ -1013,10 +1015,7 @@ final class RecoverEnginesIT {
   }
 
   private static Map<String, String> variables() {
-    return Map.of(
-        "VAULT_ADDR", openBao.vaultAddress(),
-        "VAULT_CACERT", folder.resolve("ca.pem").toString(),
-        "VAULT_TOKEN", openBao.keys().rootToken());
+    return openBao.variables();
   }
 
   private static JsonObject json(String text) {

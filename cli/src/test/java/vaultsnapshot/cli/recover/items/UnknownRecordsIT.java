@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +31,9 @@ final class UnknownRecordsIT {
             InstalledTools.plugin(), plugins.resolve("notes"), StandardCopyOption.COPY_ATTRIBUTES);
     vault =
         new OperatedCluster(
-            LocalCluster.start(
-                1, node -> node.addProperty("plugin_directory", plugins.toString())));
+            LocalCluster.builder()
+                .configure(node -> node.addProperty("plugin_directory", plugins.toString()))
+                .start());
     vault.write(
         "sys/plugins/catalog/secret/notes",
         "{'command':'notes','sha256':'%s'}",
@@ -61,10 +61,10 @@ final class UnknownRecordsIT {
     vault.delete("sys/policies/acl/app");
     String to = vault.snapshot();
 
-    String output = output(vault.undo(from, to), 3);
-    output(vault.undo(from, to, "--path", "notes/"), 3);
-    output(vault.undo(from, to, "--paths", fileWith("notes/a")), 3);
-    output(vault.undo(from, to, "--exclude", "notes/"), 0);
+    String output = vault.undo(from, to).assertExitCode(3).output();
+    vault.undo(from, to, "--path", "notes/").assertExitCode(3);
+    vault.undo(from, to, "--paths", fileWith("notes/a")).assertExitCode(3);
+    vault.undo(from, to, "--exclude", "notes/").assertExitCode(0);
 
     assertThat(vault.has("sys/policies/acl/app")).isTrue();
     assertRevertsOnly("notes/a", output);
@@ -74,17 +74,21 @@ final class UnknownRecordsIT {
   void recoverSkipsThemAndPrintsTheCommand() throws IOException {
     String before = rotate("notes/b")[0];
 
-    assertThat(output(vault.recover(before, "notes/", "--overwrite"), 3))
+    assertThat(vault.recover(before, "notes/", "--overwrite").assertExitCode(3).output())
         .contains("vault-snapshot recover notes/b notes/b/nested --overwrite");
-    String output = output(vault.recover(before, "--paths", fileWith("notes/b"), "--overwrite"), 3);
-    output(vault.recover(before, "notes/"), 0);
+    String output =
+        vault
+            .recover(before, "--paths", fileWith("notes/b"), "--overwrite")
+            .assertExitCode(3)
+            .output();
+    vault.recover(before, "notes/").assertExitCode(0);
 
     assertRevertsOnly("notes/b", output);
   }
 
   private static void assertRevertsOnly(String path, String output) {
     assertThat(vault.read(path, "text")).isEqualTo("rotated");
-    output(OperatorSteps.runSuggested(vault, output, path), 0);
+    OperatorSteps.runSuggested(vault, output, path).assertExitCode(0);
     assertThat(vault.read(path, "text")).isEqualTo("old");
     assertThat(vault.read(path + "/nested", "text")).isEqualTo("rotated");
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
@@ -65,7 +64,7 @@ final class WorkflowsIT {
         .containsExactly(path);
     assertThat(read(path)).isNotEqualTo(before);
 
-    output(VAULT.recover(snapshot, "sys/workflows/", "--overwrite"), 0);
+    VAULT.recover(snapshot, "sys/workflows/", "--overwrite").assertExitCode(0);
     assertThat(read(path)).isEqualTo(before);
   }
 
@@ -109,7 +108,11 @@ final class WorkflowsIT {
   void pathThatRunsAWorkflowGetsASuggestion() {
     write(FOLDER + "nightly", "mounts");
 
-    assertThat(output(VAULT.recover(VAULT.snapshot(), "sys/workflows/execute/nightly"), 3))
+    assertThat(
+            VAULT
+                .recover(VAULT.snapshot(), "sys/workflows/execute/nightly")
+                .assertExitCode(3)
+                .output())
         .contains("Did you mean " + FOLDER + "nightly?");
   }
 }

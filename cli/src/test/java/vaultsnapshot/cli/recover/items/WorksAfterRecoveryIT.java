@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -31,7 +30,9 @@ final class WorksAfterRecoveryIT {
   static void start() {
     vault =
         new OperatedCluster(
-            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+            LocalCluster.builder()
+                .configure(node -> node.addProperty("raw_storage_endpoint", true))
+                .start());
   }
 
   /** A cancelled 'kv metadata delete' has deleted the versions' data, but not yet the metadata. */
@@ -43,7 +44,7 @@ final class WorksAfterRecoveryIT {
     String before = vault.snapshot();
     KvEngines.loseData(vault, mount);
 
-    output(vault.recover(before, typed), 0);
+    vault.recover(before, typed).assertExitCode(0);
 
     assertThat(vault.read(mount + "/data/db").toString()).contains("right");
   }
@@ -57,7 +58,7 @@ final class WorksAfterRecoveryIT {
     String before = vault.snapshot();
     vault.write(parent, "{'member_group_ids':[]}");
 
-    String output = output(vault.recover(before, parent, "--overwrite"), 0);
+    String output = vault.recover(before, parent, "--overwrite").assertExitCode(0).output();
 
     assertThat(output).contains("Access changes", "child");
     assertThat(Json.texts(vault.read(parent), "member_group_ids")).containsExactly(child);
@@ -84,7 +85,7 @@ final class WorksAfterRecoveryIT {
       default -> vault.delete(mount + "/issuer/" + ids.getLast());
     }
 
-    output(vault.recover(before, mount + "/"), 0);
+    vault.recover(before, mount + "/").assertExitCode(0);
 
     assertThat(vault.read(mount + "/issuer/default", "certificate")).isEqualTo(certificate);
     assertThat(vault.read(mount + "/config/issuers", "default_follows_latest_issuer"))
@@ -102,7 +103,7 @@ final class WorksAfterRecoveryIT {
     String command =
         "recover %s --overwrite --old-credentials --snapshot %s".formatted(role, before);
 
-    assertThat(output(vault.recover(before, role, "--overwrite"), 0))
+    assertThat(vault.recover(before, role, "--overwrite").assertExitCode(0).output())
         .containsSubsequence(command, "Recovered " + role, command);
   }
 
@@ -117,11 +118,11 @@ final class WorksAfterRecoveryIT {
     String before = vault.snapshot();
     vault.delete(client, key, assignment);
 
-    assertThat(output(vault.undo(before, "--path", client, "--dry-run"), 3))
+    assertThat(vault.undo(before, "--path", client, "--dry-run").assertExitCode(3).output())
         .contains(key, assignment);
-    assertThat(output(vault.recover(before, client), 3)).contains(key, assignment);
-    assertThat(output(vault.recover(before, client), 3)).contains(key, assignment);
-    output(vault.recover(before, client, key, assignment), 0);
+    assertThat(vault.recover(before, client).assertExitCode(3).output()).contains(key, assignment);
+    assertThat(vault.recover(before, client).assertExitCode(3).output()).contains(key, assignment);
+    vault.recover(before, client, key, assignment).assertExitCode(0);
 
     assertThat(List.of(client, key, assignment)).allMatch(vault::has);
   }
@@ -149,8 +150,9 @@ final class WorksAfterRecoveryIT {
             "identity/oidc/scope/email")
         .forEach((item, needed) -> {
           vault.delete(item, needed);
-          assertThat(output(vault.recover(before, item, "--dry-run"), 3)).contains(needed);
-          output(vault.recover(before, item, needed, "--dry-run"), 0);
+          assertThat(vault.recover(before, item, "--dry-run").assertExitCode(3).output())
+              .contains(needed);
+          vault.recover(before, item, needed, "--dry-run").assertExitCode(0);
         });
   }
 
@@ -178,10 +180,10 @@ final class WorksAfterRecoveryIT {
 
     assertThat(
             List.of(
-                output(vault.recover(before, path), 0),
-                output(vault.recover(before, path, "--exact"), 0)))
+                vault.recover(before, path).assertExitCode(0).output(),
+                vault.recover(before, path, "--exact").assertExitCode(0).output()))
         .allSatisfy(text -> assertThat(text).contains("--exact --overwrite --old-credentials"));
-    output(vault.recover(before, path, "--exact", "--overwrite", "--old-credentials"), 0);
+    vault.recover(before, path, "--exact", "--overwrite", "--old-credentials").assertExitCode(0);
 
     JsonObject login = vault.logIn("auth/staff/login/ann", "{'password':'right'}");
     assertThat(phone.finish(vault.admin(), login).get("entity_id").getAsString()).isEqualTo(entity);
@@ -202,7 +204,7 @@ final class WorksAfterRecoveryIT {
     String[] incident =
         vault.around(() -> vault.write(mount + "/users/bob", "{'%s':'dev,admin'}", field));
 
-    output(vault.undo(incident), 0);
+    vault.undo(incident).assertExitCode(0);
 
     JsonObject login = vault.logIn(mount + "/login/bob", "{'password':'right'}");
     assertThat(Json.texts(login, "policies")).containsExactly("default", "dev", "ops");
@@ -223,7 +225,8 @@ final class WorksAfterRecoveryIT {
         Duration.ofSeconds(30),
         () -> vault.admin().list("sys/leases/lookup/auth/token/create/").isEmpty());
 
-    assertThat(output(vault.undo(before), 0)).contains("21 unexpired tokens", "nothing to undo");
+    assertThat(vault.undo(before).assertExitCode(0).output())
+        .contains("21 unexpired tokens", "nothing to undo");
   }
 
   private static String createToken(BaoApi parent, String ttl) {

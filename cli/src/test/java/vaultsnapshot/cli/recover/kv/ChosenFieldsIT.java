@@ -3,7 +3,6 @@ package vaultsnapshot.cli.recover.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static vaultsnapshot.support.operator.OperatedCluster.json;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -90,19 +89,19 @@ final class ChosenFieldsIT {
     String name = "saved-" + isLive;
     Path file = vault.file(name);
     Function<String, Result> cli = isLive ? ChosenFieldsIT::withoutKeys : ChosenFieldsIT::run;
-    output(cli.apply(overwrite(name, isLive) + " --out " + file), 0);
+    cli.apply(overwrite(name, isLive) + " --out " + file).assertExitCode(0);
     assertThat(Files.readString(file)).contains("\"formatVersion\": 2").doesNotContain("VALUE");
-    assertThat(output(withoutKeys("show " + file), 0))
+    assertThat(withoutKeys("show " + file).assertExitCode(0).output())
         .contains("Field:    a", isLive ? "--live-version 1" : "Snapshot:");
 
     Result applied = cli.apply("recover --yes --json --plan " + file);
-    output(applied, 0);
+    applied.assertExitCode(0);
     assertThat(JsonPlan.parse(applied.out()).codes("secret/" + name))
         .contains(SideEffect.ONLY_FIELDS);
     assertThat(get(name)).isEqualTo(json("{'a':'VALUE-1','b':'VALUE-2'}"));
-    assertThat(output(cli.apply("recover --yes --plan " + file), 0))
+    assertThat(cli.apply("recover --yes --plan " + file).assertExitCode(0).output())
         .contains("Nothing was changed");
-    output(withoutKeys("show " + Files.writeString(file, applied.out())), 0);
+    withoutKeys("show " + Files.writeString(file, applied.out())).assertExitCode(0);
 
     PastedVaultCommands.run(applied.err(), vault.variables());
     assertThat(get(name)).isEqualTo(json("{'b':'VALUE-2'}"));
@@ -111,12 +110,8 @@ final class ChosenFieldsIT {
   @Test
   void planWithoutAChoiceKeepsItsFormat() throws IOException {
     Path file = vault.file("whole");
-    output(
-        run(
-            overwrite("whole", false).replace("--field a", "--secret-version 1")
-                + " --out "
-                + file),
-        0);
+    run(overwrite("whole", false).replace("--field a", "--secret-version 1") + " --out " + file)
+        .assertExitCode(0);
     JsonObject plan = json(Files.readString(file));
     assertThat(plan.get("formatVersion").getAsInt()).isEqualTo(1);
     assertThat(plan.getAsJsonObject("request").keySet()).doesNotContain("fields", "liveVersion");
@@ -131,18 +126,18 @@ final class ChosenFieldsIT {
     // After the second recreation below, only the versions' times differ from the plan.
     vault.delete("secret/metadata/" + name);
     overwrite(name, true);
-    output(run(command + " --out " + file), 0);
+    run(command + " --out " + file).assertExitCode(0);
     for (String key : isLive ? List.of("fields", "liveVersion") : List.of("fields")) {
       JsonObject edited = json(Files.readString(file));
       edited.getAsJsonObject("request").remove(key);
-      output(
-          run("recover --yes --plan " + Files.writeString(vault.file("edited"), edited.toString())),
-          2);
+      run("recover --yes --plan " + Files.writeString(vault.file("edited"), edited.toString()))
+          .assertExitCode(2);
     }
     vault.delete("secret/metadata/" + name);
     overwrite(name, true);
 
-    assertThat(output(run("recover --yes --plan " + file), 3)).contains("out of date");
+    assertThat(run("recover --yes --plan " + file).assertExitCode(3).output())
+        .contains("out of date");
     assertThat(get(name).has("a")).isFalse();
   }
 
@@ -150,17 +145,16 @@ final class ChosenFieldsIT {
   @ValueSource(booleans = {false, true})
   void writeDuringTheReviewIsKept(boolean isLive) {
     String name = "raced-" + isLive;
-    output(whileAsking(overwrite(name, isLive), () -> put(name, "{'b':'later'}")), 3);
+    whileAsking(overwrite(name, isLive), () -> put(name, "{'b':'later'}")).assertExitCode(3);
     assertThat(get(name)).isEqualTo(json("{'b':'later'}"));
   }
 
   @Test
   void versionThatIsDestroyedDuringTheReviewStaysGone() {
-    output(
-        whileAsking(
+    whileAsking(
             overwrite("leaked", true),
-            () -> vault.write("secret/destroy/leaked", "{'versions':[1]}")),
-        3);
+            () -> vault.write("secret/destroy/leaked", "{'versions':[1]}"))
+        .assertExitCode(3);
     assertThat(get("leaked").has("a")).isFalse();
   }
 
@@ -174,7 +168,7 @@ final class ChosenFieldsIT {
   void writeUsesCheckAndSetAndMayEvictItsSource() {
     String command = overwrite("limited", true);
     vault.write("secret/metadata/limited", "{'max_versions':2,'cas_required':true}");
-    assertThat(output(withoutKeys(command + " --yes"), 0))
+    assertThat(withoutKeys(command + " --yes").assertExitCode(0).output())
         .contains("permanently deletes version 1");
     assertThat(get("limited").keySet()).containsOnly("a", "b");
   }
@@ -184,30 +178,29 @@ final class ChosenFieldsIT {
     vault.write("kv/app", "{'a':1,'b':1}");
     String command = "recover kv/app --field a --snapshot " + vault.snapshot();
     vault.write("kv/app", "{'b':2}");
-    PrintedCommand advice = PrintedCommand.allIn(output(run(command + " --yes"), 3)).getFirst();
-    output(
-        whileAsking(
-            command + " --overwrite", () -> vault.write("kv/app", "{'b':12345678901234567891}")),
-        3);
+    PrintedCommand advice =
+        PrintedCommand.allIn(run(command + " --yes").assertExitCode(3).output()).getFirst();
+    whileAsking(command + " --overwrite", () -> vault.write("kv/app", "{'b':12345678901234567891}"))
+        .assertExitCode(3);
 
     Result applied = vault.paste(advice, "--yes", "--json");
-    assertThat(output(applied, 0)).doesNotContain("may-round");
+    assertThat(applied.assertExitCode(0).output()).doesNotContain("may-round");
     assertThat(vault.read("kv/app")).hasToString("{\"a\":1,\"b\":12345678901234567891}");
 
-    output(
-        vault.paste(
+    vault
+        .paste(
             PrintedCommand.reverting(JsonPlan.parse(applied.out())).orElseThrow(),
             "--confirm",
-            "127.0.0.1"),
-        0);
+            "127.0.0.1")
+        .assertExitCode(0);
     assertThat(vault.read("kv/app").keySet()).containsOnly("b");
 
-    output(
-        vault.run(
+    vault
+        .run(
             TestCommandLine.onTerminal(vault.variables()),
             List.of("f", "a", "y"),
-            command.replace(" --field a", "").split(" ")),
-        0);
+            command.replace(" --field a", "").split(" "))
+        .assertExitCode(0);
     assertThat(vault.read("kv/app")).hasToString("{\"a\":1,\"b\":12345678901234567891}");
   }
 
@@ -217,9 +210,11 @@ final class ChosenFieldsIT {
     String snapshot = vault.snapshot();
     vault.write("kv/odd", "{'kept':2}");
     String refusal =
-        output(
-            vault.recover(snapshot, "kv/odd", "--field=-d", "--field=@pom.xml", "--field=e f"), 3);
-    output(vault.paste(PrintedCommand.allIn(refusal).getFirst(), "--yes"), 0);
+        vault
+            .recover(snapshot, "kv/odd", "--field=-d", "--field=@pom.xml", "--field=e f")
+            .assertExitCode(3)
+            .output();
+    vault.paste(PrintedCommand.allIn(refusal).getFirst(), "--yes").assertExitCode(0);
     assertThat(vault.read("kv/odd")).isEqualTo(json("{'-d':1,'@pom.xml':1,'e f':1,'kept':2}"));
   }
 
@@ -229,9 +224,10 @@ final class ChosenFieldsIT {
     String snapshot = vault.snapshot();
     put("big", "{'kept':12345678901234567891,'port':1}");
     String command = "recover secret/big --field old --dry-run ";
-    assertThat(output(run(command + "--snapshot " + snapshot), 0))
+    assertThat(run(command + "--snapshot " + snapshot).assertExitCode(0).output())
         .contains("round those in kept\n");
-    assertThat(output(run(command + "--live-version 1"), 0)).contains("round those in kept, old\n");
+    assertThat(run(command + "--live-version 1").assertExitCode(0).output())
+        .contains("round those in kept, old\n");
   }
 
   @Test
@@ -242,10 +238,10 @@ final class ChosenFieldsIT {
             "blind",
             "path \"secret/data/*\" { capabilities = [\"update\"] }\npath \"secret/metadata/*\" { capabilities = [\"read\"] }");
     assertThat(
-            output(
-                vault.run(
-                    vault.withToken(vault.logInWithPolicy("blind")), List.of(), command.split(" ")),
-                3))
+            vault
+                .run(vault.withToken(vault.logInWithPolicy("blind")), List.of(), command.split(" "))
+                .assertExitCode(3)
+                .output())
         .contains("403");
     assertThat(get("denied").has("a")).isFalse();
   }
@@ -260,12 +256,18 @@ final class ChosenFieldsIT {
       Map<String, String> variables = new HashMap<>(vault.variables());
       variables.put("VAULT_ADDR", "https://127.0.0.1:" + connection.address().getPort());
       String[] command = {"recover", "secret/audited", "--snapshot", snapshot};
-      output(vault.run(TestCommandLine.onTerminal(variables), List.of("q"), command), 3);
-      assertThat(output(vault.recover(connection.cli(), vault.snapshot(), "secret/audited"), 0))
+      vault.run(TestCommandLine.onTerminal(variables), List.of("q"), command).assertExitCode(3);
+      assertThat(
+              vault
+                  .recover(connection.cli(), vault.snapshot(), "secret/audited")
+                  .assertExitCode(0)
+                  .output())
           .contains("--live-version 2");
       assertThat(reads).hasValue(0);
 
-      output(vault.run(TestCommandLine.onTerminal(variables), List.of("v", "", "q"), command), 3);
+      vault
+          .run(TestCommandLine.onTerminal(variables), List.of("v", "", "q"), command)
+          .assertExitCode(3);
       assertThat(reads).hasValue(1);
     }
   }
@@ -275,7 +277,7 @@ final class ChosenFieldsIT {
     String command = overwrite("late", false) + " --yes";
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.beforeWrite("secret/data/late", () -> put("late", "{'b':'later'}"));
-      output(vault.run(connection.cli(), List.of(), command.split(" ")), 3);
+      vault.run(connection.cli(), List.of(), command.split(" ")).assertExitCode(3);
     }
     assertThat(get("late")).isEqualTo(json("{'b':'later'}"));
   }
@@ -287,19 +289,22 @@ final class ChosenFieldsIT {
     String snapshot = vault.snapshot();
     Stream.of(2, 3).forEach(value -> vault.write("before/data/app", "{'data':{'a':%d}}", value));
     vault.move("before", "after");
-    output(
-        vault.run(
+    vault
+        .run(
             TestCommandLine.onTerminal(vault.variables()),
             List.of("v", "2", "y"),
             "recover",
             "before/app",
             "--snapshot",
-            snapshot),
-        0);
+            snapshot)
+        .assertExitCode(0);
     assertThat(vault.read("after/data/app").get("data")).isEqualTo(json("{'a':2}"));
 
     vault.delete("sys/mounts/after");
-    assertThat(output(run("recover before/app --field a --yes --snapshot " + snapshot), 3))
+    assertThat(
+            run("recover before/app --field a --yes --snapshot " + snapshot)
+                .assertExitCode(3)
+                .output())
         .contains("omit --field");
     assertThat(vault.read("sys/mounts").has("before/")).isFalse();
   }
@@ -312,7 +317,7 @@ final class ChosenFieldsIT {
     vault.write("team/sys/mounts/apps", "{'type':'kv-v2'}");
     Waiting.until("the mount", Duration.ofSeconds(30), () -> vault.has("team/apps/config"));
     Stream.of(1, 2).forEach(value -> vault.write("team/apps/data/db", "{'data':{'a':%d}}", value));
-    output(withoutKeys("recover team/apps/db --live-version 1 --yes"), 0);
+    withoutKeys("recover team/apps/db --live-version 1 --yes").assertExitCode(0);
     assertThat(vault.read("team/apps/data/db").get("data")).isEqualTo(json("{'a':1}"));
   }
 
@@ -333,7 +338,10 @@ final class ChosenFieldsIT {
     "kv/a --live-version 1, 3, needs a KV v2 secret"
   })
   void badInputIsExplained(String arguments, int exitCode, String message) {
-    assertThat(output(run("recover " + arguments.replace("FILE", vault.snapshot())), exitCode))
+    assertThat(
+            run("recover " + arguments.replace("FILE", vault.snapshot()))
+                .assertExitCode(exitCode)
+                .output())
         .contains(message);
   }
 
@@ -370,10 +378,10 @@ final class ChosenFieldsIT {
               .flatMap(source -> overlay(current, source, fields));
 
       String screen =
-          output(
-              vault.run(
-                  new TestCommandLine(vault.variables()), List.of(), words.toArray(String[]::new)),
-              expected.isPresent() ? 0 : 3);
+          vault
+              .run(new TestCommandLine(vault.variables()), List.of(), words.toArray(String[]::new))
+              .assertExitCode(expected.isPresent() ? 0 : 3)
+              .output();
 
       Optional<JsonObject> actual =
           vault.has("secret/data/" + secret.name)

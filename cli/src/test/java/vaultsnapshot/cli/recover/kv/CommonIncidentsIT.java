@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +40,9 @@ final class CommonIncidentsIT {
   static void takeASnapshot() throws InterruptedException {
     vault =
         new OperatedCluster(
-            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+            LocalCluster.builder()
+                .configure(node -> node.addProperty("raw_storage_endpoint", true))
+                .start());
     vault.enable("broken", "kv2");
     vault.write("broken/data/db", "{'data':{'password':'right'}}");
     vault.enable("kv", "kv2");
@@ -70,7 +71,7 @@ final class CommonIncidentsIT {
     variables.putAll(Buckets.newBucket("prod"));
     variables.putAll(vault.variables());
     cli = new CommandRunner(variables);
-    output(cli.run("snapshot", "--label", "Before_Upgrade"), 0);
+    cli.run("snapshot", "--label", "Before_Upgrade").assertExitCode(0);
     vault.restore(earlier);
     Thread.sleep(1_100);
   }
@@ -127,7 +128,7 @@ final class CommonIncidentsIT {
   void yesComparesWithTheSnapshotWhereDatesMislead() {
     put("restored", "wrong");
 
-    output(atTerminal(variables, "recover kv/restored --yes", keys()), 0);
+    atTerminal(variables, "recover kv/restored --yes", keys()).assertExitCode(0);
 
     assertThat(state("restored")).isEqualTo("right, version 3");
   }
@@ -136,10 +137,11 @@ final class CommonIncidentsIT {
   void versionWithoutItsDataIsNotOffered() {
     KvEngines.loseData(vault, "broken");
 
-    assertThat(output(cli.run("recover", "broken/db"), 3)).doesNotContain("still has version");
-    output(
-        vault.run(TestCommandLine.onTerminal(variables), List.of("yes"), "recover", "broken/db"),
-        0);
+    assertThat(cli.run("recover", "broken/db").assertExitCode(3).output())
+        .doesNotContain("still has version");
+    vault
+        .run(TestCommandLine.onTerminal(variables), List.of("yes"), "recover", "broken/db")
+        .assertExitCode(0);
 
     assertThat(vault.read("broken/data/db").toString()).contains("right");
   }
@@ -148,7 +150,7 @@ final class CommonIncidentsIT {
   void scriptWithoutKeysGetsAdvice() {
     put("it's", "wrong");
 
-    assertThat(output(cli.run("recover", "kv/it's", "--yes"), 3))
+    assertThat(cli.run("recover", "kv/it's", "--yes").assertExitCode(3).output())
         .contains("kv rollback -version=1 $'kv/it\\x27s'");
     assertThat(state("it's")).isEqualTo("wrong, version 2");
   }
@@ -174,22 +176,24 @@ path "kv/metadata/*" { capabilities = ["read"] }\
             .getAsString());
     CommandRunner app = new CommandRunner(limited);
 
-    output(app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "staging"), 2);
+    app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "staging")
+        .assertExitCode(2);
     assertThat(vault.has("kv/data/limited")).isFalse();
-    output(app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "127.0.0.1"), 0);
+    app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "127.0.0.1")
+        .assertExitCode(0);
     assertThat(state("limited")).isEqualTo("old, version 2");
   }
 
   @Test
   void promptOffersTheHeldVersionWithoutKeys() {
     vault.delete("kv/data/held");
-    output(atTerminal(variables, "recover kv/held", "y"), 0);
+    atTerminal(variables, "recover kv/held", "y").assertExitCode(0);
     assertThat(state("held")).isEqualTo("old, version 1");
 
     put("held", "wrong");
-    assertThat(output(atTerminal(variables, "recover kv/held", "y"), 0))
+    assertThat(atTerminal(variables, "recover kv/held", "y").assertExitCode(0).output())
         .contains("back to version 1 (20", "nothing was compared with the snapshot", "Recovered");
-    output(atTerminal(variables, "recover kv/held", keys()), 0);
+    atTerminal(variables, "recover kv/held", keys()).assertExitCode(0);
     assertThat(state("held")).isEqualTo("old, version 3");
   }
 
@@ -207,7 +211,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
   void declinedOfferLeadsToTheSnapshot() {
     put("declined", "wrong");
 
-    output(atTerminal(variables, "recover kv/declined", "n", keys(), "y"), 0);
+    atTerminal(variables, "recover kv/declined", "n", keys(), "y").assertExitCode(0);
 
     assertThat(state("declined")).isEqualTo("old, version 3");
   }
@@ -216,7 +220,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
   void numberThatVaultWouldRoundNeedsTheSnapshot() {
     put("number", "wrong");
 
-    output(atTerminal(variables, "recover kv/number", "y"), 3);
+    atTerminal(variables, "recover kv/number", "y").assertExitCode(3);
 
     assertThat(state("number")).isEqualTo("wrong, version 2");
   }
@@ -226,9 +230,9 @@ path "kv/metadata/*" { capabilities = ["read"] }\
     put("api", "wrong");
 
     assertThat(recover(3, "kv/data/api").changes()).isEmpty();
-    output(atTerminal(variables, "recover kv/data/api", keys(), "y", "y"), 0);
+    atTerminal(variables, "recover kv/data/api", keys(), "y", "y").assertExitCode(0);
     assertThat(state("api")).isEqualTo("old, version 3");
-    output(atTerminal(variables, "recover kv/data/real", keys()), 0);
+    atTerminal(variables, "recover kv/data/real", keys()).assertExitCode(0);
   }
 
   @Test
@@ -249,7 +253,9 @@ path "kv/metadata/*" { capabilities = ["read"] }\
     }
 
     String screen =
-        output(atTerminal(bucket, "undo", keys(), "1", "q", "2", "3", "m", "3", "127.0.0.1"), 0);
+        atTerminal(bucket, "undo", keys(), "1", "q", "2", "3", "m", "3", "127.0.0.1")
+            .assertExitCode(0)
+            .output();
 
     assertThat(screen)
         .contains(
@@ -258,7 +264,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
             "3 other intervals have no changes");
     assertThat(state("incident")).isEqualTo("old, version 1");
     assertThat(state("later")).isEqualTo("rotated, version 2");
-    output(new CommandRunner(bucket).answer(vault.keys(), "undo"), 2);
+    new CommandRunner(bucket).answer(vault.keys(), "undo").assertExitCode(2);
   }
 
   private static JsonPlan recover(int exitCode, String arguments) {

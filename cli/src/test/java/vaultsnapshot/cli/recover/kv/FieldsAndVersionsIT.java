@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.OperatedCluster.json;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -161,9 +160,9 @@ final class FieldsAndVersionsIT {
             .flatMap(answer -> answer.equals(KEYS) ? vault.keys().stream() : Stream.of(answer))
             .toList();
     String screen =
-        output(
-            new Result(cli.run(lines, arguments.toArray(String[]::new)), cli.out(), cli.err()),
-            exitCode);
+        new Result(cli.run(lines, arguments.toArray(String[]::new)), cli.out(), cli.err())
+            .assertExitCode(exitCode)
+            .output();
     assertThat(screen).doesNotContain("VALUE");
     return screen.replaceAll("\u001b\\[[\\d;]*[A-Za-z]", "");
   }
@@ -246,8 +245,9 @@ final class FieldsAndVersionsIT {
     String[] run = vault.around(() -> put("back/db", OLD));
     Path paths = Files.writeString(vault.file("paths"), "~ secret/back/db" + RevertSelection.MARK);
 
-    assertThat(output(vault.undo(run[0], run[1], "--dry-run"), 0)).contains(HINT);
-    assertThat(output(vault.undo(run[0], run[1], "--dry-run", "--paths=" + paths), 0))
+    assertThat(vault.undo(run[0], run[1], "--dry-run").assertExitCode(0).output()).contains(HINT);
+    assertThat(
+            vault.undo(run[0], run[1], "--dry-run", "--paths=" + paths).assertExitCode(0).output())
         .contains("add port", "replace password")
         .doesNotContain(HINT);
   }
@@ -405,7 +405,7 @@ final class FieldsAndVersionsIT {
     Result script =
         new CommandRunner(cluster.variables())
             .run("recover", "secret/data/dropped14", "--live-version=1", "--yes");
-    assertThat(output(script, 3))
+    assertThat(script.assertExitCode(3).output())
         .contains("use secret/dropped14 instead", "no secret at this path")
         .doesNotContain("destroyed");
     assertThat(recover(0, "data/dropped14 --live-version 1", "y", "y"))
@@ -490,13 +490,13 @@ final class FieldsAndVersionsIT {
         "VAULT_TOKEN",
         vault.admin().post("auth/token/create", request).auth().get("client_token").getAsString());
 
-    output(
-        vault.run(
+    vault
+        .run(
             TestCommandLine.compact(variables),
             List.of("v", "1", "y"),
             "recover",
-            "secret/created4"),
-        0);
+            "secret/created4")
+        .assertExitCode(0);
 
     assertReads("created4", ROTATED);
   }
@@ -530,7 +530,9 @@ final class FieldsAndVersionsIT {
     Result result =
         new CommandRunner(cluster.variables())
             .answer(answers, "recover", "secret/dropped6", "--field", "host");
-    assertThat(output(result, 3)).contains("Search 3 older").doesNotContain("Type v", "CHANGES");
+    assertThat(result.assertExitCode(3).output())
+        .contains("Search 3 older")
+        .doesNotContain("Type v", "CHANGES");
     assertReads("dropped6", ONLY_PASSWORD);
   }
 
@@ -591,22 +593,22 @@ final class FieldsAndVersionsIT {
       TestCommandLine cli = TestCommandLine.onTerminal(fresh.variables());
       String[] command = {"recover", "secret/", "--history", history.toString()};
 
-      String screen = output(fresh.run(cli, List.of("y"), command), 3);
+      String screen = fresh.run(cli, List.of("y"), command).assertExitCode(3).output();
       assertThat(screen)
           .contains("The search failed")
           .doesNotContain("a policy or role", "found no");
       assertThat(PrintedCommand.allIn(screen)).hasSize(1);
       PrintedCommand advice = PrintedCommand.allIn(screen).getFirst();
       assertThat(advice.valueOf("--snapshot").orElseThrow()).endsWith("b.snap");
-      output(vault.run(cli, List.of("y"), advice.arguments().toArray(String[]::new)), 0);
+      vault.run(cli, List.of("y"), advice.arguments().toArray(String[]::new)).assertExitCode(0);
       assertThat(fresh.has("secret/data/marked")).isTrue();
 
       fresh.delete("secret/metadata/new");
-      output(fresh.run(cli, List.of("o", "y"), command), 0);
+      fresh.run(cli, List.of("o", "y"), command).assertExitCode(0);
 
       // After one more backup, the search no longer skips everything.
       fresh.admin().snapshot(history.resolve("d.snap"));
-      assertThat(output(fresh.run(cli, List.of("y"), command), 0))
+      assertThat(fresh.run(cli, List.of("y"), command).assertExitCode(0).output())
           .contains("a skipped snapshot may have your data");
     }
   }

@@ -21,7 +21,6 @@ final class KvCluster implements AutoCloseable {
 
   KvCluster(Path folder) {
     this.folder = folder;
-    server.ca().writePem(folder.resolve("ca.pem"));
   }
 
   BaoApi admin() {
@@ -29,10 +28,7 @@ final class KvCluster implements AutoCloseable {
   }
 
   Map<String, String> variables() {
-    return Map.of(
-        "VAULT_ADDR", server.vaultAddress(),
-        "VAULT_CACERT", folder.resolve("ca.pem").toString(),
-        "VAULT_TOKEN", server.keys().rootToken());
+    return server.variables();
   }
 
   List<String> keys() {

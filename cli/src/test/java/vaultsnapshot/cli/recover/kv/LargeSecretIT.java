@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.util.List;
@@ -34,7 +33,7 @@ final class LargeSecretIT {
   /** The commands are refused with the default limit. The tests repeat them with a higher one. */
   @BeforeAll
   static void loseTheSecrets() {
-    vault = new OperatedCluster(LocalCluster.start(1, LargeSecretIT::addLimits));
+    vault = new OperatedCluster(LocalCluster.builder().configure(LargeSecretIT::addLimits).start());
     vault.enable("kv", "kv2");
     // Errors must not quote the values, and these are parts of OpenBao's error.
     IntStream.range(0, 600).forEach(i -> VALUE.addProperty("field" + i, i % 2 == 0 ? "e" : "of"));
@@ -77,17 +76,17 @@ final class LargeSecretIT {
 
   @Test
   void recoverNamesTheSetting() {
-    assertThat(output(refusedRecover, 3)).contains("Increase " + SETTING);
+    assertThat(refusedRecover.assertExitCode(3).output()).contains("Increase " + SETTING);
 
-    output(recover(), 0);
+    recover().assertExitCode(0);
     assertThat(vault.read("kv/data/recovered").get("data")).isEqualTo(VALUE);
   }
 
   @Test
   void undoNamesTheSetting() {
-    assertThat(output(refusedUndo, 3)).contains("Increase " + SETTING);
+    assertThat(refusedUndo.assertExitCode(3).output()).contains("Increase " + SETTING);
 
-    output(undo(), 0);
+    undo().assertExitCode(0);
     assertThat(vault.read("kv/data/undone").get("data")).isEqualTo(VALUE);
   }
 }

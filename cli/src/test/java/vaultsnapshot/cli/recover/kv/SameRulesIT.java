@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.OperatedCluster.json;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -159,11 +158,10 @@ final class SameRulesIT {
     assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("true");
 
     vault.write(config, body, 2, ca, "");
-    output(
-        command.equals("undo")
+    (command.equals("undo")
             ? vault.undo(snapshot, "--path", config)
-            : vault.recover(snapshot, config, "--overwrite"),
-        3);
+            : vault.recover(snapshot, config, "--overwrite"))
+        .assertExitCode(3);
     assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("false");
   }
 
@@ -191,7 +189,7 @@ final class SameRulesIT {
 
     assertThat(plan.notes("sys/quotas/rate-limit/slow"))
         .contains(Problem.MOUNT_MISSING.about(new FullPath("limits/")));
-    output(vault.recover(snapshot, "sys/quotas/rate-limit/slow", "limits/"), 0);
+    vault.recover(snapshot, "sys/quotas/rate-limit/slow", "limits/").assertExitCode(0);
     assertThat(vault.read("sys/quotas/rate-limit/slow", "path")).isEqualTo("limits/");
   }
 }

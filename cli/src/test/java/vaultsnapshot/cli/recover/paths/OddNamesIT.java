@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.paths;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -93,14 +93,14 @@ final class OddNamesIT {
     String before = vault.snapshot();
     deleteIdentities();
 
-    output(
+    CommandLineProcess.Result result =
         switch (way) {
           case "prefix" -> vault.recover(before, "identity/group/", "identity/entity/");
           case "diff" -> vault.recover(before, "--paths", savedDiff(before));
           default -> vault.undo(before, "--paths", savedDiff(before));
-        },
-        0);
+        };
 
+    result.assertExitCode(0);
     for (String name : names) {
       JsonObject entity = lookUp("entity", name).data();
       assertThat(Json.text(Json.objects(entity, "aliases").getFirst(), "name")).contains(name);
@@ -118,7 +118,7 @@ final class OddNamesIT {
         .list("identity/group/id")
         .forEach(id -> vault.write("identity/group/id/" + id, "{'policies':'admin'}"));
 
-    output(vault.recover(before, "--paths", savedDiff(before), "--overwrite"), 0);
+    vault.recover(before, "--paths", savedDiff(before), "--overwrite").assertExitCode(0);
 
     assertThat(IN_BODIES)
         .allMatch(
@@ -194,7 +194,7 @@ final class OddNamesIT {
       vault.delete(path.replace("v2/data/", "v2/metadata/"));
     }
 
-    output(vault.recover(before, "--paths", savedDiff(before)), 0);
+    vault.recover(before, "--paths", savedDiff(before)).assertExitCode(0);
 
     assertThat(paths).allMatch(vault::has);
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.paths;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -24,7 +23,15 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.aws.LocalAws;
 
 /**
- * Several paths in one {@code recover}, each damaged at another time before the newest snapshot.
+ * One {@code recover} of several paths, whose last good states are in different snapshots:
+ *
+ * <pre>
+ * 12:23  everything is intact
+ * 13:23  kv/early is wrong, and the role "old" is deleted
+ * 14:23  kv/late is wrong too, and kv/deleted is deleted
+ * </pre>
+ *
+ * <p>Each test starts with the cluster as it was at 14:23.
  */
 @Tag("both-products")
 final class SeveralPathsIT {
@@ -45,7 +52,7 @@ final class SeveralPathsIT {
     vault.delete("auth/approle/role/old");
     vault.write("kv/early", "{'is':'wrong'}");
     store("132300Z");
-    damageAll();
+    damageAllSecrets();
     store("142300Z");
     variables.putAll(LocalAws.shared().environment());
     variables.putAll(vault.variables());
@@ -56,28 +63,31 @@ final class SeveralPathsIT {
     Buckets.put(variables, "prod/20251224T" + time + ".snap", Path.of(vault.snapshot()));
   }
 
-  private static void damageAll() {
-    List.of("early", "late").forEach(name -> vault.write("kv/" + name, "{'is':'wrong'}"));
-    vault.delete("kv/deleted");
-  }
-
+  /** Earlier tests have recovered some of the secrets. */
   @BeforeEach
   void damageAgain() {
-    damageAll();
+    damageAllSecrets();
+  }
+
+  private static void damageAllSecrets() {
+    List.of("early", "late").forEach(name -> vault.write("kv/" + name, "{'is':'wrong'}"));
+    vault.delete("kv/deleted");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"kv/deleted", "kv/late"})
   void terminalSearchesForEachPath(String other) {
-    output(
+    List<String> yesToSearchesAndPlans = Collections.nCopies(4, "yes");
+
+    CommandLineProcess.Result result =
         vault.run(
             TestCommandLine.onTerminal(variables),
-            Collections.nCopies(4, "yes"),
+            yesToSearchesAndPlans,
             "recover",
             other,
-            "kv/early"),
-        0);
+            "kv/early");
 
+    result.assertExitCode(0);
     assertThat(List.of(other, "kv/early")).allMatch(path -> vault.read(path, "is").equals("right"));
   }
 
@@ -87,7 +97,7 @@ final class SeveralPathsIT {
 
     CommandLineProcess.Result result = runner.answer(input, "recover", "kv/deleted", "kv/early");
 
-    output(result, 0);
+    result.assertExitCode(0);
     assertThat(result.out().lines().toList().getLast())
         .contains("kv/early", "--snapshot")
         .doesNotContain("kv/deleted");
@@ -103,7 +113,7 @@ final class SeveralPathsIT {
             "kv/deleted",
             "auth/approle/role/old");
 
-    assertThat(output(result, 2))
+    assertThat(result.assertExitCode(2).output())
         .contains("Only the writes reported above")
         .doesNotContain("was not changed");
     assertThat(vault.has("kv/deleted")).isTrue();
@@ -117,7 +127,7 @@ final class SeveralPathsIT {
     vault.delete("old/db");
     vault.move("old", "new");
 
-    assertThat(output(vault.recover(before, "old/db", "kv/early"), 0))
+    assertThat(vault.recover(before, "old/db", "kv/early").assertExitCode(0).output())
         .contains("kv/early")
         .doesNotContain("old/db");
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.paths;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,9 +58,9 @@ final class TypedPathsIT {
 
   @Test
   void slashIsOnlyAdvisedForAPathWithoutOne() {
-    assertThat(OperatedCluster.output(vault.recover(snapshot, "auth/token/roles/a"), 3))
+    assertThat(vault.recover(snapshot, "auth/token/roles/a").assertExitCode(3).output())
         .contains("End it with a slash");
-    assertThat(OperatedCluster.output(vault.recover(snapshot, "auth/token/roles/a/"), 3))
+    assertThat(vault.recover(snapshot, "auth/token/roles/a/").assertExitCode(3).output())
         .contains("as 'vault-snapshot diff' prints it")
         .doesNotContain("End it with a slash");
   }
@@ -75,7 +74,7 @@ final class TypedPathsIT {
     assertThat(plan(3, "cubbyhole/").codes("cubbyhole/")).contains(Problem.TOKENS_NEED_RESTORE);
 
     vault.write("sys/auth/token/tune", "{'max_lease_ttl':'800h'}");
-    OperatedCluster.output(vault.recover(snapshot, "auth/token/", "--overwrite"), 0);
+    vault.recover(snapshot, "auth/token/", "--overwrite").assertExitCode(0);
     assertThat(vault.read("sys/auth/token/tune", "max_lease_ttl")).isEqualTo("2764800");
   }
 
@@ -92,7 +91,7 @@ final class TypedPathsIT {
   @ParameterizedTest
   @CsvSource({"sys/auth/userpass, auth/userpass/", "sys/mounts/secret, secret/"})
   void apiPathOfAMountIsRefusedWithASuggestion(String path, String mount) {
-    assertThat(output(vault.recover(snapshot, path, "--dry-run"), 3))
+    assertThat(vault.recover(snapshot, path, "--dry-run").assertExitCode(3).output())
         .contains("path: " + mount)
         .doesNotContain("isn't in this snapshot");
   }
@@ -108,7 +107,11 @@ final class TypedPathsIT {
 
   @Test
   void listBeginsWithTheNearestNameAndSaysThatItIsCut() {
-    assertThat(output(vault.recover(snapshot, "sys/policies/acl/paymnets", "--dry-run"), 3))
+    assertThat(
+            vault
+                .recover(snapshot, "sys/policies/acl/paymnets", "--dry-run")
+                .assertExitCode(3)
+                .output())
         .containsPattern("The snapshot has: sys/policies/acl/payments, .*, and \\d+ more");
   }
 
@@ -127,7 +130,7 @@ final class TypedPathsIT {
             "--exclude",
             "auth/userpass/users/nobody",
             "--dry-run");
-    assertThat(output(refused, 2)).contains("--exclude");
+    assertThat(refused.assertExitCode(2).output()).contains("--exclude");
 
     Result result =
         vault.recover(
@@ -173,12 +176,13 @@ final class TypedPathsIT {
     vault.delete("here/a", "here/b");
     vault.move("here", "there");
     String file = vault.file("moved.json").toString();
-    output(vault.recover(before, "here/", "--overwrite", "--exclude", "there/b", "--out", file), 0);
+    vault
+        .recover(before, "here/", "--overwrite", "--exclude", "there/b", "--out", file)
+        .assertExitCode(0);
 
-    output(
-        vault.run(
-            new TestCommandLine(vault.variables()), List.of("yes"), "recover", "--plan", file),
-        0);
+    vault
+        .run(new TestCommandLine(vault.variables()), List.of("yes"), "recover", "--plan", file)
+        .assertExitCode(0);
 
     assertThat(Stream.of("here/a", "here/b").filter(vault::has)).containsExactly("here/a");
   }

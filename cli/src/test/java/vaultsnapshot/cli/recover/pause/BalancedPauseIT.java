@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ final class BalancedPauseIT {
       once(Stage.REPEATING, () -> mayEnd.complete(true));
       once(Stage.APPLYING, () -> mayEnd.complete(true));
 
-      output(operator.recover(cli, snapshot, role), 0);
+      operator.recover(cli, snapshot, role).assertExitCode(0);
 
       assertThat(write.get().isSuccess()).isTrue();
     }
@@ -118,7 +117,7 @@ final class BalancedPauseIT {
 
     // OpenBao's standbys don't notice that the restore has removed the quota.
     production.admin().delete("sys/quotas/rate-limit/uploads");
-    assertThat(output(result, 0)).contains("rate limit quota is slowing");
+    assertThat(result.assertExitCode(0).output()).contains("rate limit quota is slowing");
     assertThat(production.admin().statusOf(role)).contains(200);
     assertThat(production.cluster().nodes()).noneMatch(LocalNode::isSealed);
   }
@@ -142,7 +141,7 @@ final class BalancedPauseIT {
           .list("secret/metadata/many")
           .forEach(name -> production.admin().delete("secret/metadata/many/" + name));
 
-      assertThat(output(operator.undo(new TestCommandLine(variables), before), 0))
+      assertThat(operator.undo(new TestCommandLine(variables), before).assertExitCode(0).output())
           .contains("vault-cluster-");
       assertThat(production.admin().list("secret/metadata/many")).hasSize(10);
     } finally {
@@ -168,7 +167,7 @@ final class BalancedPauseIT {
 
       Result result = operator.recover(cli, snapshot, role, "--allow-lost-writes");
 
-      assertThat(output(result, 3)).contains("no longer the leader");
+      assertThat(result.assertExitCode(3).output()).contains("no longer the leader");
       assertThat(production.admin().statusOf(role)).contains(404);
       assertThat(production.admin().list("sys/quotas/rate-limit")).isEmpty();
       assertThat(production.cluster().nodes()).noneMatch(LocalNode::isSealed);

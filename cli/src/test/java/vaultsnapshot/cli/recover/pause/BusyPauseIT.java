@@ -1,13 +1,11 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,7 +86,7 @@ final class BusyPauseIT {
       agent.awaitRendered("old");
       cli.when(Stage.SENDING, BusyPauseIT::awaitExpiry);
 
-      String printed = output(vault.recover(cli, snapshot, ROLE), 0);
+      String printed = vault.recover(cli, snapshot, ROLE).assertExitCode(0).output();
 
       // The autopilot of this Vault is idle.
       assertThat(printed.replace(StageTexts.UNGUARDED, ""))
@@ -127,7 +125,11 @@ final class BusyPauseIT {
 
   @Test
   void planRefusesIfTheTokenCantReadTheCounters() {
-    assertThat(output(vault.recover(withoutMetrics(), snapshot, ROLE), ExitCode.FAILED))
+    assertThat(
+            vault
+                .recover(withoutMetrics(), snapshot, ROLE)
+                .assertExitCode(ExitCode.FAILED)
+                .output())
         .contains(
             "Tokens or leases expire constantly", "'read'", "sys/metrics", "--allow-lost-writes")
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
@@ -140,10 +142,10 @@ final class BusyPauseIT {
         "database/static-roles/fixed", "{'db_name':'db','username':'fixed','rotation_period':5}");
     try {
       assertThat(
-              output(
-                  vault.recover(
-                      withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes"),
-                  0))
+              vault
+                  .recover(withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes")
+                  .assertExitCode(0)
+                  .output())
           .contains("the recovery will overwrite it", "a rotation may happen during the downtime");
     } finally {
       vault.delete("database/static-roles/fixed");
@@ -177,21 +179,16 @@ final class BusyPauseIT {
   @Test
   void planNoticesAFilterForOneOperation(@TempDir Path folder) {
     try (LocalCluster filtered =
-        LocalCluster.start(
-            1,
-            node ->
-                node.add("telemetry", Json.of("prefix_filter", List.of("-vault.route.create"))))) {
+        LocalCluster.builder()
+            .configure(node ->
+                node.add("telemetry", Json.of("prefix_filter", List.of("-vault.route.create"))))
+            .start()) {
       BaoApi admin = filtered.admin();
       admin.post("sys/auth/lost", Json.of("type", "userpass"));
       String older = admin.snapshot(folder.resolve("older.snap")).toString();
       admin.delete("sys/auth/lost");
       admin.post("auth/token/create", Json.of("ttl", "1m", "policies", "default"));
-      TestCommandLine other =
-          new TestCommandLine(
-              Map.of(
-                  "VAULT_ADDR", filtered.vaultAddress(),
-                  "VAULT_CACERT", filtered.ca().writePem(folder.resolve("ca.pem")).toString(),
-                  "VAULT_TOKEN", filtered.keys().rootToken()));
+      TestCommandLine other = new TestCommandLine(filtered.variables());
       List<String> keys = filtered.keys().unsealKeys().subList(0, 2);
 
       assertThat(other.run(keys, "recover", "auth/lost/", "--snapshot", older, "--dry-run"))

@@ -153,11 +153,10 @@ final class PauseFailuresIT {
         Json.of("type", "file", "path", "file", "options", Json.of("file_path", log.toString()));
     boolean isVault = Product.chosen() == Product.VAULT;
     try (LocalCluster cluster =
-        LocalCluster.start(
-            1,
-            node ->
-                node.add(
-                    isVault ? "ignored" : "audit", Json.of("all", List.of(device)).get("all")))) {
+        LocalCluster.builder()
+            .configure(node ->
+                node.add(isVault ? "ignored" : "audit", Json.of("all", List.of(device)).get("all")))
+            .start()) {
       if (isVault) {
         cluster.admin().post("sys/audit/file", device);
       }
@@ -180,7 +179,7 @@ final class PauseFailuresIT {
 
   @Test
   void namespacesBelowOneWithOwnKeysAreNamedWithCommandsThatBringThemBack() {
-    try (LocalCluster cluster = LocalCluster.start(Product.OPENBAO, 1)) {
+    try (LocalCluster cluster = LocalCluster.builder().product(Product.OPENBAO).start()) {
       BaoApi admin = cluster.admin();
       admin.post("sys/namespaces/open");
       JsonObject created =
@@ -229,11 +228,7 @@ final class PauseFailuresIT {
   }
 
   private TestCommandLine commandLine(LocalCluster cluster, String address) {
-    return new TestCommandLine(
-        Map.of(
-            "VAULT_ADDR", address,
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken()));
+    return new TestCommandLine(cluster.variables(Map.of("VAULT_ADDR", address)));
   }
 
   private int recover(LocalCluster cluster, String... options) {

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.OperatedCluster.json;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +92,7 @@ final class PauseWayOutIT {
     vault.cluster().startNode(node);
     assertThat(isPaused(vault.admin(), "sys/mounts")).isTrue();
 
-    assertThat(output(endPause(), 3))
+    assertThat(endPause().assertExitCode(3).output())
         .containsSubsequence(
             "vault-snapshot-pause-leader",
             "The pause of client requests has ended",
@@ -103,8 +102,8 @@ final class PauseWayOutIT {
 
     assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
     assertThat(vault.admin().list(LIMITS)).containsExactlyInAnyOrder("all", "probes");
-    assertThat(output(endPause(), 0)).contains("is not paused");
-    output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
+    assertThat(endPause().assertExitCode(0).output()).contains("is not paused");
+    vault.recover(before, "sys/quotas/", "--overwrite").assertExitCode(0);
     assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
   }
 
@@ -115,7 +114,7 @@ final class PauseWayOutIT {
     vault.leavePause();
     vault.write(LIMITS + "/new", "{'rate':600,'path':'identity/'}");
 
-    assertThat(output(endPause(), 0))
+    assertThat(endPause().assertExitCode(0).output())
         .containsSubsequence(
             "logins: reset it to 500 requests per 1 s",
             "vault-snapshot-pause: delete it",
@@ -171,7 +170,8 @@ final class PauseWayOutIT {
     clearExemptPaths();
     assertThat(isPaused(admin, "sys/health")).isTrue();
 
-    Matcher request = Pattern.compile("vault delete (\\S+)").matcher(output(endPause(), 3));
+    Matcher request =
+        Pattern.compile("vault delete (\\S+)").matcher(endPause().assertExitCode(3).output());
 
     assertThat(request.find()).isTrue();
     admin.fromAddress(77).delete(request.group(1));
@@ -198,7 +198,7 @@ final class PauseWayOutIT {
           }
         });
 
-    assertThat(output(vault.recover(cli, snapshot, USER), 3))
+    assertThat(vault.recover(cli, snapshot, USER).assertExitCode(3).output())
         .contains("The cluster was not changed", "The pause of client requests has ended");
 
     assertThat(vault.read(path, field)).isEqualTo(value);
@@ -214,7 +214,7 @@ final class PauseWayOutIT {
     vault.leavePause();
 
     assertThat(isPaused(vault.admin(), "team/sys/mounts")).isTrue();
-    output(endPause(), 0);
+    endPause().assertExitCode(0);
     assertThat(vault.read(LIMITS + "/all", "inheritable")).isEqualTo("false");
   }
 
@@ -224,7 +224,7 @@ final class PauseWayOutIT {
     vault.write(LIMITS + "/moved", "{'rate':500,'path':'before/'}");
     vault.move("before/", "after/");
 
-    assertThat(output(vault.recover(snapshot, USER), 0))
+    assertThat(vault.recover(snapshot, USER).assertExitCode(0).output())
         .contains("The pause of client requests has ended.");
 
     assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("after/");
@@ -246,7 +246,7 @@ final class PauseWayOutIT {
     assertThat(vault.admin().list(LIMITS)).containsExactly("tokens");
 
     vault.write(LIMITS + "/moved", "{'rate':999,'path':'second/'}");
-    output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
+    vault.recover(before, "sys/quotas/", "--overwrite").assertExitCode(0);
     assertThat(vault.read(LIMITS + "/moved", "rate")).isEqualTo("500");
     assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("second/");
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -15,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -278,7 +276,7 @@ final class RecoverWholeIT {
       declined = run(List.of("no"), "end-pause");
       statusAfterNo = api.statusOf("sys/mounts");
       ended = run(List.of(), "end-pause", "--yes");
-      output(ended, 0);
+      ended.assertExitCode(0);
       assertOwnLimits();
     }
 
@@ -298,14 +296,14 @@ final class RecoverWholeIT {
     @Test
     void recoverAndRestoreNameThePause() {
       for (Result refusal : refusals) {
-        output(refusal, ExitCode.FAILED);
+        refusal.assertExitCode(ExitCode.FAILED);
         assertThat(refusal.err()).contains("(token 'root') at 20", "vault-snapshot end-pause");
       }
     }
 
     @Test
     void noKeepsThePause() {
-      output(declined, ExitCode.FAILED);
+      declined.assertExitCode(ExitCode.FAILED);
       assertThat(statusAfterNo).hasValue(429);
     }
 
@@ -317,14 +315,14 @@ final class RecoverWholeIT {
 
     @Test
     void diffIgnoresThePauseInTheBackup() {
-      assertThat(output(run(keys(), "diff", paused), 0))
+      assertThat(run(keys(), "diff", paused).assertExitCode(0).output())
           .contains("Rate limit quotas aren't compared")
           .doesNotContain("sys/quotas");
     }
 
     @Test
     void restoreEndsThePauseInTheBackup() {
-      output(run(List.of(), restore()), 0);
+      run(List.of(), restore()).assertExitCode(0);
 
       assertThat(colleague.out()).contains("The CLI has reset those quotas");
     }
@@ -337,7 +335,7 @@ final class RecoverWholeIT {
       assertThat(lockedOut.run(List.of(), restore())).isEqualTo(ExitCode.FAILED);
 
       assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
-      output(run(List.of("yes"), "end-pause"), 0);
+      run(List.of("yes"), "end-pause").assertExitCode(0);
     }
 
     @Test
@@ -557,7 +555,7 @@ final class RecoverWholeIT {
 
     assertBackupExists(result.out());
 
-    output(result, 0);
+    result.assertExitCode(0);
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.get("busy/earlier").data()).isEqualTo(Json.of("value", "old"));
   }
@@ -596,11 +594,7 @@ final class RecoverWholeIT {
   }
 
   private static Map<String, String> variables(Map<String, String> others) {
-    Map<String, String> variables = new HashMap<>(others);
-    variables.put("VAULT_ADDR", cluster.vaultAddress());
-    variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-    variables.putIfAbsent("VAULT_TOKEN", cluster.keys().rootToken());
-    return variables;
+    return cluster.variables(others);
   }
 
   private static JsonObject json(String text) {

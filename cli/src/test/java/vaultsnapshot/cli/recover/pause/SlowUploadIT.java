@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.net.URI;
 import java.util.HashMap;
@@ -33,13 +32,13 @@ final class SlowUploadIT {
   static void start() {
     vault =
         new OperatedCluster(
-            LocalCluster.start(
-                1,
-                node ->
+            LocalCluster.builder()
+                .configure(node ->
                     Json.objects(node, "listener")
                         .getFirst()
                         .getAsJsonObject("tcp")
-                        .addProperty("http_read_timeout", "2s")));
+                        .addProperty("http_read_timeout", "2s"))
+                .start());
     link = new SlowLink(vault.cluster().leader().address(), SlowLink.VPN_ROUND_TRIP);
     vault.enable("large", "kv");
     for (int i = 0; i < 48; i++) {
@@ -76,6 +75,9 @@ final class SlowUploadIT {
     String[] arguments =
         Stream.concat(Stream.of(command.split(" ")), Stream.of(snapshot, "--dry-run"))
             .toArray(String[]::new);
-    return output(vault.run(new TestCommandLine(variables), List.of(), arguments), 0);
+    return vault
+        .run(new TestCommandLine(variables), List.of(), arguments)
+        .assertExitCode(0)
+        .output();
   }
 }

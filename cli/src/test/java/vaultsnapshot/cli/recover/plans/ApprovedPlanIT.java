@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -56,14 +55,13 @@ final class ApprovedPlanIT {
 
   /** The arguments are for {@code recover}. An undo reverts everything. */
   private void save(String command, String snapshot, String... arguments) {
-    output(
-        command.equals("undo")
+    (command.equals("undo")
             ? vault.undo(snapshot, "--out=" + file)
             : vault.recover(
                 snapshot,
                 Stream.concat(Stream.of(arguments), Stream.of("--out=" + file))
-                    .toArray(String[]::new)),
-        0);
+                    .toArray(String[]::new)))
+        .assertExitCode(0);
   }
 
   private Result apply(TestCommandLine cli, String command) {
@@ -155,7 +153,7 @@ final class ApprovedPlanIT {
     put("a", "wrong");
     String to = vault.snapshot();
     vault.write(role, "{'token_ttl':180,'token_num_uses':1}");
-    output(vault.undo(from, to, "--out=" + file), 3);
+    vault.undo(from, to, "--out=" + file).assertExitCode(3);
     vault.write(role, edit);
 
     JsonPlan result = apply("undo", 3);
@@ -198,7 +196,7 @@ final class ApprovedPlanIT {
     String from = vault.snapshot();
     vault.delete(group);
     createGroup.accept("wrong");
-    output(vault.undo(from, vault.snapshot(), "--out=" + file), 0);
+    vault.undo(from, vault.snapshot(), "--out=" + file).assertExitCode(0);
     if (isStranger) {
       vault.delete("identity/entity/name/" + name);
       createEntity.run();
@@ -217,7 +215,7 @@ final class ApprovedPlanIT {
   void undoDoesNotFollowAMovedMount() {
     String snapshot = snapshotWithSecrets();
     put("a", "wrong");
-    output(vault.undo(snapshot, vault.snapshot(), "--out=" + file), 0);
+    vault.undo(snapshot, vault.snapshot(), "--out=" + file).assertExitCode(0);
     vault.move(name, name + "-public");
 
     assertOutOfDate("undo");
@@ -228,15 +226,15 @@ final class ApprovedPlanIT {
   void mountWithOneOfItsSecretsIsNotDone(boolean byLine) throws IOException {
     String snapshot = snapshotWithSecrets();
     vault.delete("sys/mounts/" + name);
-    output(
-        vault.undo(
+    vault
+        .undo(
             snapshot,
             byLine
                 ? "--paths=" + Files.writeString(vault.file("lines"), name + "/")
                 : vault.snapshot(),
-            "--out=" + file),
-        0);
-    output(vault.undo(snapshot, "--path", name + "/a"), 0);
+            "--out=" + file)
+        .assertExitCode(0);
+    vault.undo(snapshot, "--path", name + "/a").assertExitCode(0);
 
     assertOutOfDate("undo");
   }
@@ -307,11 +305,8 @@ final class ApprovedPlanIT {
     TestCommandLine cli = new TestCommandLine(vault.variables());
     cli.when("Plan:", () -> vault.write(name + "/config", "{'max_versions':1}"));
 
-    output(
-        command.equals("undo")
-            ? vault.undo(cli, snapshot)
-            : vault.recover(cli, snapshot, name + "/a"),
-        3);
+    (command.equals("undo") ? vault.undo(cli, snapshot) : vault.recover(cli, snapshot, name + "/a"))
+        .assertExitCode(3);
 
     assertThat(vault.has(name + "/data/a?version=1")).isTrue();
   }
@@ -360,15 +355,15 @@ final class ApprovedPlanIT {
     String snapshot = vault.snapshot();
     vault.delete("identity/entity/name/" + name, "identity/group/name/" + name + "-edited");
 
-    output(
-        vault.run(
+    vault
+        .run(
             TestCommandLine.onTerminal(vault.variables()),
             List.of("n", "e identity/group/", "y"),
             "recover",
             "identity/",
             "--snapshot",
-            snapshot),
-        0);
+            snapshot)
+        .assertExitCode(0);
 
     assertThat(Json.texts(vault.read("identity/entity/name/" + name), "group_ids")).isEmpty();
   }
@@ -383,8 +378,8 @@ final class ApprovedPlanIT {
     vault.write(policy, "{'policy':'# wrong'}");
     vault.write(entity, "{'policies':'wrong'}");
     put("a", "rotated");
-    output(
-        vault.run(
+    vault
+        .run(
             TestCommandLine.onTerminal(vault.variables()),
             List.of("s " + file, "q"),
             "recover",
@@ -392,8 +387,8 @@ final class ApprovedPlanIT {
             policy,
             entity,
             "--snapshot",
-            snapshot),
-        3);
+            snapshot)
+        .assertExitCode(3);
 
     assertThat(apply("recover", 0).written()).containsExactly(entity, policy);
     assertThat(vault.read(name + "/data/a").toString()).contains("rotated");

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,7 +142,7 @@ final class OneScreenIT {
   void scriptIsNotOfferedASearch() {
     vault.write(POLICY, "{'policy':'# wrong'}");
 
-    assertThat(output(run("recover", POLICY), 0))
+    assertThat(run("recover", POLICY).assertExitCode(0).output())
         .contains("1 already matching the snapshot")
         .doesNotContain("Search");
   }
@@ -154,8 +153,8 @@ final class OneScreenIT {
     String last =
         run("diff", "--since", "2025-12-24", "--path", POLICY).err().lines().toList().getLast();
 
-    output(
-        run((last.strip().replace("vault-snapshot recover", "recover") + " --yes").split(" ")), 0);
+    run((last.strip().replace("vault-snapshot recover", "recover") + " --yes").split(" "))
+        .assertExitCode(0);
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
   }
@@ -167,14 +166,17 @@ final class OneScreenIT {
 
     assertThat(unwrapped(type("restore " + seoul, Map.of("TZ", "Asia/Seoul"), List.of())))
         .contains("is in the future", "+09:00", "exit 2");
-    assertThat(output(run("restore", seoul, "--dry-run"), 0))
+    assertThat(run("restore", seoul, "--dry-run").assertExitCode(0).output())
         .contains("Warning: " + seoul, "20251224T142300Z");
-    assertThat(output(run("undo", seoul, "--dry-run"), 2)).contains("FROM", "is in the future");
-    assertThat(output(run("diff", seoul), 2)).contains("is in the future");
-    assertThat(output(run("diff", "--since", seoul), 2)).contains("is in the future");
+    assertThat(run("undo", seoul, "--dry-run").assertExitCode(2).output())
+        .contains("FROM", "is in the future");
+    assertThat(run("diff", seoul).assertExitCode(2).output()).contains("is in the future");
+    assertThat(run("diff", "--since", seoul).assertExitCode(2).output())
+        .contains("is in the future");
     assertThat(
-            output(
-                run("restore", LocalDate.now(ZoneOffset.ofHours(14)).toString(), "--dry-run"), 0))
+            run("restore", LocalDate.now(ZoneOffset.ofHours(14)).toString(), "--dry-run")
+                .assertExitCode(0)
+                .output())
         .doesNotContain("future");
   }
 
@@ -184,9 +186,15 @@ final class OneScreenIT {
     inSeoul.put("TZ", "Asia/Seoul");
     CommandRunner cli = new CommandRunner(inSeoul);
 
-    assertThat(output(cli.answer(List.of(), "restore", "2025-12-24T13:00", "--dry-run"), 0))
+    assertThat(
+            cli.answer(List.of(), "restore", "2025-12-24T13:00", "--dry-run")
+                .assertExitCode(0)
+                .output())
         .contains("is from 2025-12-24T12:23:00Z, which is 2025-12-24T21:23+09:00");
-    assertThat(output(cli.answer(List.of(), "restore", "2025-12-24T13:00Z", "--dry-run"), 0))
+    assertThat(
+            cli.answer(List.of(), "restore", "2025-12-24T13:00Z", "--dry-run")
+                .assertExitCode(0)
+                .output())
         .doesNotContain("+09:00");
   }
 
@@ -231,7 +239,7 @@ final class OneScreenIT {
             QUESTION,
             "17 conflicts")
         .containsOnlyOnce("Conflicts, skipped");
-    assertThat(output(vault.undo(incident), 3))
+    assertThat(vault.undo(incident).assertExitCode(3).output())
         .contains("--exclude kv/app/p0", "--exclude kv/app/p16");
   }
 

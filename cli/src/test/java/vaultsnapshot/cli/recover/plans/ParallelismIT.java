@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,15 +42,17 @@ final class ParallelismIT {
     vault.delete(SECRETS.toArray(String[]::new));
     String plan = vault.file("plan" + command.charAt(0) + atMost + ".json").toString();
     try (FaultyConnection connection = new FaultyConnection(vault)) {
-      output(vault.run(connection.cli(), List.of(), words(command, snapshot, "--out", plan)), 0);
+      vault
+          .run(connection.cli(), List.of(), words(command, snapshot, "--out", plan))
+          .assertExitCode(0);
       AtomicInteger most = connection.delay("kv/", atMost == 1 ? 10 : 300);
 
-      output(
-          vault.run(
+      vault
+          .run(
               connection.cli(),
               List.of("yes"),
-              words(command.split(" ", 2)[0], "--plan", plan, "--confirm", "127.0.0.1", option)),
-          0);
+              words(command.split(" ", 2)[0], "--plan", plan, "--confirm", "127.0.0.1", option))
+          .assertExitCode(0);
 
       assertThat(most).hasValueBetween(atLeast, atMost);
     }
@@ -63,17 +64,17 @@ final class ParallelismIT {
     vault.write("kv/0", "{'a':'later'}");
     String plan = vault.file("limited.json").toString();
 
-    assertThat(output(vault.undo(snapshot, "--out", plan, "--parallelism=2"), 0))
+    assertThat(vault.undo(snapshot, "--out", plan, "--parallelism=2").assertExitCode(0).output())
         .containsPattern("undo --plan \\S+ --parallelism 2\n")
         .containsPattern("show \\S+\n");
-    assertThat(output(vault.recover(snapshot, "kv/", "--parallelism=2"), 0))
+    assertThat(vault.recover(snapshot, "kv/", "--parallelism=2").assertExitCode(0).output())
         .containsPattern("recover kv/ --overwrite .* --parallelism 2\n");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "65", "-1"})
   void numberOutsideTheRangeIsRefused(String number) {
-    assertThat(output(vault.undo(snapshot, "--parallelism=" + number), 2))
+    assertThat(vault.undo(snapshot, "--parallelism=" + number).assertExitCode(2).output())
         .contains("--parallelism must be from 1 to 64");
   }
 

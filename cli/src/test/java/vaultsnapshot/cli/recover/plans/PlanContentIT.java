@@ -138,7 +138,7 @@ final class PlanContentIT {
             .getAsString());
     vault.write("identity/oidc/client/app", "{}");
     CANARIES.add(vault.read("identity/oidc/client/app", "client_secret"));
-    String ca = new JsonPrimitive(Files.readString(vault.file("ca.pem"))).toString();
+    String ca = new JsonPrimitive(vault.cluster().ca().pem()).toString();
     ITEMS.forEach((path, body) ->
         vault.write(
             path,

@@ -50,7 +50,7 @@ final class ReleasedPlansIT {
             "s." + stored.get("root_token_without_prefix").getAsString(),
             Json.texts(stored, "keys_base64"),
             1);
-    vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
+    vault = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
     LocalNode node = vault.cluster().leader();
     vault.admin().restore(FIXTURES.resolve("after.snap"), true);
     Waiting.until("the node seals itself", Duration.ofMinutes(1), node::isSealed);

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,11 +53,10 @@ final class SavedPlanIT {
     Stream.of("db", "mail", "api").forEach(name -> put(name, "right"));
     String snapshot = vault.snapshot();
     Stream.of("db", "mail").forEach(name -> put(name, "wrong"));
-    output(
-        command.equals("undo")
+    (command.equals("undo")
             ? vault.undo(snapshot, "--path", app, "--out", file)
-            : vault.recover(snapshot, app, "--overwrite", "--out", file),
-        0);
+            : vault.recover(snapshot, app, "--overwrite", "--out", file))
+        .assertExitCode(0);
     assertThat(get("db")).isEqualTo("wrong");
     return snapshot;
   }
@@ -113,7 +111,7 @@ final class SavedPlanIT {
 
   @Test
   void listedChangeThatBecameAConflictStopsEverything() {
-    output(vault.undo(savePlan("undo"), vault.snapshot(), "--out", file), 0);
+    vault.undo(savePlan("undo"), vault.snapshot(), "--out", file).assertExitCode(0);
     put("db", "rotated");
 
     assertThat(JsonPlan.of(apply(vault, "undo"), 3).codes(app + "db"))
@@ -130,11 +128,10 @@ final class SavedPlanIT {
     vault.write(policy, "{'policy':'# right'}");
     String snapshot = vault.snapshot();
     vault.delete(policy);
-    output(
-        command.equals("undo")
+    (command.equals("undo")
             ? vault.undo(snapshot, "--out", file)
-            : vault.recover(snapshot, role, policy, "--out", file),
-        0);
+            : vault.recover(snapshot, role, policy, "--out", file))
+        .assertExitCode(0);
     vault.delete(role);
 
     JsonPlan run = JsonPlan.of(apply(vault, command), 0);
@@ -152,7 +149,7 @@ final class SavedPlanIT {
     String snapshot = vault.snapshot();
     vault.write("auth/approle/role/web", "{'token_ttl':3600}");
     vault.delete("identity/entity/name/ann");
-    output(vault.undo(snapshot, "--out", file), 0);
+    vault.undo(snapshot, "--out", file).assertExitCode(0);
     vault.logIn(
         "auth/approle/login",
         "{'role_id':'%s','secret_id':%s}",
@@ -171,7 +168,7 @@ final class SavedPlanIT {
         "group", "ops", "{'member_entity_ids':'%s'}", vault.identity("entity", "bob", "{}"));
     String snapshot = vault.snapshot();
     vault.write("identity/group/name/ops", "{'member_entity_ids':[]}");
-    output(vault.undo(snapshot, "--out", file), 0);
+    vault.undo(snapshot, "--out", file).assertExitCode(0);
     vault.delete("identity/entity/name/bob");
 
     assertThat(JsonPlan.of(apply(vault, "undo"), 3).codes("identity/group/name/ops"))
@@ -187,10 +184,10 @@ final class SavedPlanIT {
     String snapshot = vault.snapshot();
     vault.delete(command + "/db");
     if (command.equals("undo")) {
-      output(vault.undo(snapshot, "--out", file), 0);
+      vault.undo(snapshot, "--out", file).assertExitCode(0);
       vault.delete("sys/mounts/undo");
     } else {
-      output(vault.recover(snapshot, "recover/db", "--out", file), 0);
+      vault.recover(snapshot, "recover/db", "--out", file).assertExitCode(0);
       vault.move("recover", "moved");
     }
 
@@ -215,7 +212,7 @@ final class SavedPlanIT {
   void planForAnotherClusterIsRejected() {
     savePlan("recover");
     try (OperatedCluster other = new OperatedCluster(1)) {
-      assertThat(output(apply(other, "recover"), 2)).contains("another cluster");
+      assertThat(apply(other, "recover").assertExitCode(2).output()).contains("another cluster");
       assertThat(other.has("sys/mounts/secret")).isFalse();
     }
   }
@@ -226,7 +223,7 @@ final class SavedPlanIT {
     assertThat(Files.readString(Path.of(file))).contains(Sha256.hex(Files.readAllBytes(snapshot)));
     Files.move(Path.of(vault.snapshot()), snapshot, StandardCopyOption.REPLACE_EXISTING);
 
-    assertThat(output(apply(vault, "recover"), 2)).contains("SHA-256 differs");
+    assertThat(apply(vault, "recover").assertExitCode(2).output()).contains("SHA-256 differs");
   }
 
   @Test
@@ -234,12 +231,12 @@ final class SavedPlanIT {
     savePlan("undo");
 
     assertThat(
-            output(
-                vault.run(
-                    new TestCommandLine(vault.variables()), List.of(), "undo", "--plan", file),
-                2))
+            vault
+                .run(new TestCommandLine(vault.variables()), List.of(), "undo", "--plan", file)
+                .assertExitCode(2)
+                .output())
         .contains("--confirm");
-    assertThat(output(vault.undo("--plan", file, "--exclude", app), 2))
+    assertThat(vault.undo("--plan", file, "--exclude", app).assertExitCode(2).output())
         .contains("can't be combined with --exclude");
     assertThat(get("db")).isEqualTo("wrong");
   }

@@ -55,8 +55,8 @@ final class ShownChangesIT {
   }
 
   private static String show(Result saving) {
-    OperatedCluster.output(saving, 0);
-    return OperatedCluster.output(run("show", file.toString()), 0);
+    saving.assertExitCode(0);
+    return run("show", file.toString()).assertExitCode(0).output();
   }
 
   @Test
@@ -98,7 +98,7 @@ final class ShownChangesIT {
             : vault.recover(snapshot, ROLE, "--out=" + file);
     assertThat(show(saving))
         .contains("bound_service_account_names: +web", "bound_service_account_namespaces: +'*'");
-    OperatedCluster.output(run(command, "--plan=" + file, "--dry-run"), 0);
+    run(command, "--plan=" + file, "--dry-run").assertExitCode(0);
 
     JsonObject plan = Json.object(Files.readString(file)).orElseThrow();
     Json.objects(plan, "changes")

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -181,7 +180,10 @@ final class DamagedRecordsIT {
   private static String run(int exitCode, String... arguments) {
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.put("PATH", Product.chosen().program().getParent() + ":" + System.getenv("PATH"));
-    return output(vault.run(new TestCommandLine(variables), List.of(), arguments), exitCode);
+    return vault
+        .run(new TestCommandLine(variables), List.of(), arguments)
+        .assertExitCode(exitCode)
+        .output();
   }
 
   private static String restore(int exitCode, String file, String option) {
@@ -260,7 +262,7 @@ final class DamagedRecordsIT {
   void recoverHandlesTheReadableItems() {
     vault.delete("secret/metadata/app/good", "sys/policies/acl/good");
 
-    output(vault.recover(withBadItems, "sys/policies/acl/good", "secret/app/history"), 0);
+    vault.recover(withBadItems, "sys/policies/acl/good", "secret/app/history").assertExitCode(0);
     JsonPlan plan =
         JsonPlan.of(
             vault.recover(
@@ -285,8 +287,8 @@ final class DamagedRecordsIT {
   void undoHandlesTheReadableItems() {
     vault.delete("old/good", "old/ids");
 
-    output(vault.undo(withBadItems, "--path", "old/ids"), 0);
-    output(vault.undo(withBadItems, "--path", METADATA), 3);
+    vault.undo(withBadItems, "--path", "old/ids").assertExitCode(0);
+    vault.undo(withBadItems, "--path", METADATA).assertExitCode(3);
     JsonPlan plan = JsonPlan.of(vault.undo(withBadItems, "--json"), 3);
 
     assertThat(plan.skipped(Skip.Category.FAILED)).containsExactlyInAnyOrder(ITEMS);
@@ -320,12 +322,14 @@ final class DamagedRecordsIT {
   void pauseNeverWritesADamagedItem() {
     vault.delete("sys/mounts/old");
 
-    assertThat(output(vault.undo(withBadItems, "--path", "old/"), 1))
+    assertThat(vault.undo(withBadItems, "--path", "old/").assertExitCode(1).output())
         .contains("the pause would write");
-    assertThat(output(vault.recover(withBadItems, "old/", "--whole"), 1))
+    assertThat(vault.recover(withBadItems, "old/", "--whole").assertExitCode(1).output())
         .contains("the pause would write");
-    output(vault.undo(withBadItems, "--path", "old/", "--exclude", "old/bad", "--dry-run"), 0);
-    output(vault.recover(withBadItems, "old/", "--whole", "--exclude", "old/bad"), 0);
+    vault
+        .undo(withBadItems, "--path", "old/", "--exclude", "old/bad", "--dry-run")
+        .assertExitCode(0);
+    vault.recover(withBadItems, "old/", "--whole", "--exclude", "old/bad").assertExitCode(0);
 
     assertThat(vault.admin().list("old")).contains("good").doesNotContain("bad");
     vault.write("old/bad", "{'a':'1'}");
@@ -336,7 +340,11 @@ final class DamagedRecordsIT {
     assertThat(restore(0, withBadItems, "--decrypt")).contains(ITEMS).doesNotContain("undamaged");
     try {
       vault.delete("auth/approle/role/good");
-      assertThat(output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 0))
+      assertThat(
+              vault
+                  .recover(healthy, "auth/approle/role/good", "--exact")
+                  .assertExitCode(0)
+                  .output())
           .contains("The running cluster has");
 
       assertThat(run(1, "diff", healthy))
@@ -347,10 +355,11 @@ final class DamagedRecordsIT {
           .containsExactly(MergeSkipReason.DAMAGED_IN_CLUSTER);
       assertThat(JsonPlan.of(vault.recover(healthy, ROLE, "--json"), 3).codes(ROLE))
           .containsExactly(MergeSkipReason.DAMAGED_IN_CLUSTER);
-      assertThat(output(vault.recover(healthy, VERSION), 3)).doesNotContain("Snapshot is damaged");
+      assertThat(vault.recover(healthy, VERSION).assertExitCode(3).output())
+          .doesNotContain("Snapshot is damaged");
 
       vault.delete(POLICY, "old/bad");
-      output(vault.recover(healthy, POLICY, "old/bad"), 0);
+      vault.recover(healthy, POLICY, "old/bad").assertExitCode(0);
     } finally {
       assertThat(restore(0, healthy, "--decrypt"))
           .contains("The running cluster has", "a rollback");
@@ -363,11 +372,12 @@ final class DamagedRecordsIT {
     vault.delete("auth/approle/role/good");
     flipBitOnDisk("sys/expire/id/" + lease);
 
-    assertThat(output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 3))
+    assertThat(
+            vault.recover(healthy, "auth/approle/role/good", "--exact").assertExitCode(3).output())
         .contains(lease, "A restart", "take a new snapshot", "--skip-damaged-leases");
     restore(0, vault.snapshot(), "--skip-damaged-leases");
 
-    output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 0);
+    vault.recover(healthy, "auth/approle/role/good", "--exact").assertExitCode(0);
   }
 
   /** A server never starts with a damaged lease. In Bolt's file, a value follows its key. */
@@ -413,7 +423,8 @@ final class DamagedRecordsIT {
     CommandRunner cli =
         new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
 
-    String output = output(cli.answer(vault.keys(), "diff", "--since", "2025-12-24"), 0);
+    String output =
+        cli.answer(vault.keys(), "diff", "--since", "2025-12-24").assertExitCode(0).output();
 
     assertThat(output).contains(ITEMS).contains("Not compared").containsPattern("Z +0 +0 +0");
   }
@@ -425,7 +436,11 @@ final class DamagedRecordsIT {
     try {
       vault.delete("auth/approle/role/good");
 
-      assertThat(output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 3))
+      assertThat(
+              vault
+                  .recover(healthy, "auth/approle/role/good", "--exact")
+                  .assertExitCode(3)
+                  .output())
           .contains("auth/token/roles/ci", "A restart", "restore an older snapshot");
       assertThat(vault.has("auth/approle/role/good")).isFalse();
     } finally {
@@ -437,22 +452,27 @@ final class DamagedRecordsIT {
   void rewriteRefusesOnlyTheLeasesThatItKeeps() {
     try (OperatedCluster other = new OperatedCluster(1)) {
       TestCommandLine cli = new TestCommandLine(other.variables());
-      output(vault.run(cli, other.keys(), "restore", withBadLeases, "--move", "--dry-run"), 1);
+      vault
+          .run(cli, other.keys(), "restore", withBadLeases, "--move", "--dry-run")
+          .assertExitCode(1);
       assertThat(
-              output(
-                  vault.run(cli, other.keys(), "restore", withBadLeases, "--copy", "--dry-run"), 0))
+              vault
+                  .run(cli, other.keys(), "restore", withBadLeases, "--copy", "--dry-run")
+                  .assertExitCode(0)
+                  .output())
           .contains(credential);
       assertThat(
-              output(
-                  vault.run(
+              vault
+                  .run(
                       cli,
                       other.keys(),
                       "restore",
                       withBadLeases,
                       "--move",
                       "--dry-run",
-                      "--skip-damaged-leases"),
-                  0))
+                      "--skip-damaged-leases")
+                  .assertExitCode(0)
+                  .output())
           .contains("Revoke them by hand");
     }
   }

@@ -32,12 +32,7 @@ final class OtherFilesIT {
   @TempDir private Path folder;
 
   private Result run(String command, Object file) {
-    Map<String, String> variables =
-        Map.of(
-            "PATH", System.getenv("PATH"),
-            "VAULT_ADDR", CLUSTER.vaultAddress(),
-            "VAULT_CACERT", CLUSTER.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", CLUSTER.keys().rootToken());
+    Map<String, String> variables = CLUSTER.variables(Map.of("PATH", System.getenv("PATH")));
     String typed = command.replace("FILE", file.toString()).replace("GOOD", SNAPSHOT.toString());
     return new CommandRunner(variables).run(typed.replace("NEW", folder + "/new").split(" "));
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -51,7 +50,7 @@ final class OtherServerVersionIT {
     String older = withOutdatedUser("one");
     vault.delete("auth/one/users/one");
 
-    assertThat(output(vault.recover(older, "auth/one/users/ONE"), ExitCode.FAILED))
+    assertThat(vault.recover(older, "auth/one/users/ONE").assertExitCode(ExitCode.FAILED).output())
         .contains(
             "auth/one/users/ONE was written to Vault's storage, but reading it through the API returns 404")
         .doesNotContain("Recovered");
@@ -61,7 +60,7 @@ final class OtherServerVersionIT {
   void itemThatTheServerHasAtAnotherPlaceIsNoSuccess() throws Exception {
     String older = withOutdatedUser("two");
 
-    assertThat(output(vault.recover(older, "auth/two/users/TWO"), ExitCode.FAILED))
+    assertThat(vault.recover(older, "auth/two/users/TWO").assertExitCode(ExitCode.FAILED).output())
         .contains("the API still returns the same item as before");
   }
 
@@ -82,7 +81,7 @@ final class OtherServerVersionIT {
     String older = withOutdatedUser("four");
     vault.delete("auth/four/users/four");
 
-    assertThat(output(vault.undo(older), ExitCode.FAILED))
+    assertThat(vault.undo(older).assertExitCode(ExitCode.FAILED).output())
         .contains(
             "auth/four/users/FOUR was written to Vault's storage, but", "Not everything is undone");
   }
@@ -102,7 +101,11 @@ final class OtherServerVersionIT {
     JsonObject login = vault.admin().post("auth/token/create", Json.of("policies", "blind")).auth();
     TestCommandLine blind = vault.withToken(login.get("client_token").getAsString());
 
-    assertThat(output(vault.recover(blind, older, "auth/five/users/five"), ExitCode.SUCCESS))
+    assertThat(
+            vault
+                .recover(blind, older, "auth/five/users/five")
+                .assertExitCode(ExitCode.SUCCESS)
+                .output())
         .contains("Couldn't verify auth/five/users/five");
   }
 
@@ -112,7 +115,7 @@ final class OtherServerVersionIT {
     String older = file(ExtraMember.addTo(Files.readAllBytes(Path.of(vault.snapshot()))));
     vault.delete("auth/six/users/six");
 
-    assertThat(output(vault.recover(older, "auth/six/users/six"), ExitCode.FAILED))
+    assertThat(vault.recover(older, "auth/six/users/six").assertExitCode(ExitCode.FAILED).output())
         .contains("doesn't recognize: member extra.bin");
     assertThat(vault.has("auth/six/users/six")).isFalse();
   }

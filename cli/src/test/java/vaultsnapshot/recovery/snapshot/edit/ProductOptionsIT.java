@@ -153,7 +153,7 @@ final class ProductOptionsIT {
         });
     keyServer.start();
     for (Product product : Product.values()) {
-      try (LocalCluster cluster = LocalCluster.start(product, 1)) {
+      try (LocalCluster cluster = LocalCluster.builder().product(product).start()) {
         BaoApi admin = cluster.admin();
         ENGINES.forEach(type ->
             admin.post("sys/mounts/" + type, Json.of("type", type.equals("kv") ? "kv-v2" : type)));
