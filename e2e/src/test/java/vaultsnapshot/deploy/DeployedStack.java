@@ -194,6 +194,7 @@ final class DeployedStack implements AutoCloseable {
 
   /** Copies what the commands need of a clone, with a schedule that the tests can wait for. */
   private void writeProject() throws IOException, InterruptedException {
+    Files.createDirectories(project);
     type(
         """
         from='%s'
