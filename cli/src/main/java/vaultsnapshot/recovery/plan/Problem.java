@@ -193,7 +193,7 @@ public enum Problem implements Note.Code {
    */
   TOKEN_LOSES_POLICY,
   /**
-   * The command's own token would gain a policy with a deny rule, through a group or because the
+   * The command's own token would gain a policy that restricts it, through a group or because the
    * run recreates it. The note's value is the policy's name.
    */
   TOKEN_GAINS_DENIAL,

@@ -105,40 +105,59 @@ public final class OwnToken {
     policies.stream()
         .filter(isReplaced)
         .forEach(policy -> dangers.add(Problem.TOKEN_POLICY_CHANGES.note(policy.text())));
-    return explain(dangers.isEmpty() ? denialsOfTheEnd(later, written) : dangers);
+    return explain(dangers.isEmpty() ? restrictionsOfTheEnd(policies, later, written) : dangers);
   }
 
   /**
-   * Returns the written policies that would keep the token from ending the pause. A token still
-   * names a deleted policy, so it gets the recreated one at once. Other denials are harmless here.
+   * Returns the policies that the token gains, and that would keep it from ending the pause. A
+   * token still names a deleted policy, so it gets the recreated one at once.
    *
-   * @param held the token's policies after the pause's writes
+   * @param held the token's policies now
+   * @param later the token's policies after the pause's writes
    */
-  private List<Note> denialsOfTheEnd(Set<PolicyName> held, Map<PolicyName, PolicyText> written)
+  private List<Note> restrictionsOfTheEnd(
+      Set<PolicyName> held, Set<PolicyName> later, Map<PolicyName, PolicyText> written)
       throws IOException {
-    List<PolicyName> suspects = held.stream().filter(written::containsKey).toList();
-    if (suspects.isEmpty()) {
+    List<PolicyName> gained =
+        later.stream().filter(name -> written.containsKey(name) || !held.contains(name)).toList();
+    if (gained.isEmpty()) {
       return List.of();
     }
-    Map<PolicyName, PolicyText> texts = new HashMap<>(written);
-    texts.keySet().retainAll(held);
-    current
-        .namespace("")
-        .orElseThrow()
-        .policies(held)
-        .forEach((name, stored) -> texts.putIfAbsent(new PolicyName(name), PolicyText.of(stored)));
-    TokenRules rules = new TokenRules(texts.values(), openBao);
-    return suspects.stream()
-        .filter(name -> deniesTheEnd(Objects.requireNonNull(written.get(name)), rules))
+    Map<PolicyName, PolicyText> texts = currentTexts(later);
+    texts.putAll(written);
+    texts.keySet().retainAll(later);
+    TokenRules before = new TokenRules(currentTexts(held).values(), openBao);
+    TokenRules after = new TokenRules(texts.values(), openBao);
+    return gained.stream()
+        .filter(texts::containsKey)
+        .filter(name -> restrictsTheEnd(Objects.requireNonNull(texts.get(name)), before, after))
         .map(name -> Problem.TOKEN_GAINS_DENIAL.note(name.text()))
         .toList();
   }
 
-  private boolean deniesTheEnd(PolicyText policy, TokenRules rules) {
-    return ClientPause.neededToEnd(limits).entrySet().stream()
-        .anyMatch(needed ->
-            needed.getValue().stream()
-                .anyMatch(capability -> rules.isDeniedBy(policy, capability, needed.getKey())));
+  private Map<PolicyName, PolicyText> currentTexts(Set<PolicyName> names) throws IOException {
+    Map<PolicyName, PolicyText> texts = new HashMap<>();
+    current
+        .namespace("")
+        .orElseThrow()
+        .policies(names)
+        .forEach((name, stored) -> texts.put(new PolicyName(name), PolicyText.of(stored)));
+    return texts;
+  }
+
+  private boolean restrictsTheEnd(PolicyText gained, TokenRules before, TokenRules after) {
+    for (Map.Entry<String, List<String>> needed : ClientPause.neededToEnd(limits).entrySet()) {
+      String path = needed.getKey();
+      for (String capability : needed.getValue()) {
+        // A pause does without the optional quotas that the token can't write anyway.
+        if (after.isDeniedBy(gained, capability, path)
+            || (before.allows(capability, path)
+                && after.isRestrictedBy(gained, capability, path))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private List<Note> revocations() throws IOException {

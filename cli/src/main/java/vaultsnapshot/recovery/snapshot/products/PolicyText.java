@@ -41,6 +41,10 @@ public record PolicyText(String rules) {
   private static final Pattern PARAMETERS =
       Pattern.compile("\"?(allowed|denied|required)_parameters\"?");
 
+  private static final Pattern CONDITION =
+      Pattern.compile(
+          "(?i)\\b((allowed|denied|required)_parameters|(min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
+
   private static final Pattern DENIES = capability("deny", "deny");
 
   private static final Map<String, Pattern> GRANTS =
@@ -61,6 +65,11 @@ public record PolicyText(String rules) {
   /** Returns whether any rule has the capability {@code deny}. */
   public boolean denies() {
     return DENIES.matcher(rules).find();
+  }
+
+  /** Returns whether any rule can refuse a request although it has the request's capability. */
+  boolean hasConditions() {
+    return CONDITION.matcher(rules).find();
   }
 
   /** Returns whether any rule has {@code read}, {@code list}, {@code update} or {@code delete}. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The rules of all policies of one token. The server applies only the most specific path to a
- * request, so a {@code deny} for {@code sys/*} doesn't always deny.
+ * request, so a {@code deny} for {@code sys/*} doesn't always deny, and a {@code read} can.
  */
 public final class TokenRules {
   private final List<PathRule> rules;
@@ -24,24 +24,41 @@ public final class TokenRules {
    * @param path the request's path, which has no trailing slash even for {@code list}
    */
   public boolean isDeniedBy(PolicyText policy, String capability, String path) {
-    List<String> forms = capability.equals("list") ? List.of(path + "/", path) : List.of(path);
+    List<String> forms = formsOf(capability, path);
     return PathRule.allIn(policy).stream()
             .anyMatch(rule -> rule.body().denies() && forms.stream().anyMatch(rule::matches))
-        && !allows(capability, forms);
+        && !allows(capability, path);
   }
 
-  private boolean allows(String capability, List<String> forms) {
-    Optional<String> exact = forms.stream().filter(form -> !bodiesOf(form).isEmpty()).findFirst();
-    // Among wildcards, Vault first looks for a rule that matches a LIST without its slash.
-    List<PolicyText> bodies =
-        exact
-            .or(() ->
-                (openBao ? forms : forms.reversed())
-                    .stream().flatMap(form -> mostSpecific(form).stream()).findFirst())
-            .map(this::bodiesOf)
-            .orElse(List.of());
+  /**
+   * Returns whether a rule of this policy decides a request, and the request then lacks its
+   * capability or must meet conditions.
+   */
+  public boolean isRestrictedBy(PolicyText policy, String capability, String path) {
+    Optional<String> deciding = decidingPath(capability, path);
+    return PathRule.allIn(policy).stream()
+        .filter(rule -> deciding.equals(Optional.of(rule.path())))
+        .anyMatch(rule -> rule.body().hasConditions() || !allows(capability, path));
+  }
+
+  /** Returns whether the most specific rules for a request have its capability. */
+  public boolean allows(String capability, String path) {
+    List<PolicyText> bodies = decidingPath(capability, path).map(this::bodiesOf).orElse(List.of());
     return bodies.stream().noneMatch(PolicyText::denies)
         && bodies.stream().anyMatch(body -> body.grants(capability));
+  }
+
+  private Optional<String> decidingPath(String capability, String path) {
+    List<String> forms = formsOf(capability, path);
+    Optional<String> exact = forms.stream().filter(form -> !bodiesOf(form).isEmpty()).findFirst();
+    // Among wildcards, Vault first looks for a rule that matches a LIST without its slash.
+    return exact.or(() ->
+        (openBao ? forms : forms.reversed())
+            .stream().flatMap(form -> mostSpecific(form).stream()).findFirst());
+  }
+
+  private static List<String> formsOf(String capability, String path) {
+    return capability.equals("list") ? List.of(path + "/", path) : List.of(path);
   }
 
   private Optional<String> mostSpecific(String request) {

@@ -90,6 +90,52 @@ final class PolicyRulesIT {
         .isEqualTo(Optional.of(Problem.TOKEN_GAINS_DENIAL.note("limit")).filter(_ -> isDanger));
   }
 
+  @ParameterizedTest
+  @CsvSource({"sys/*, true", "sys/quotas/config, true", "sys/mounts/*, false", "*, false"})
+  void recreatedGrantIsADangerIfItNarrowsTheQuotas(String path, boolean isDanger) {
+    policy("broad", rule("*", "create", "read", "update", "delete", "list", "sudo"));
+    policy("viewer", rule(path, "read", "list"));
+    String token = logIn("vera", "broad,viewer");
+    String from = beforeDeletingAUser();
+    vault.delete(POLICIES + "viewer");
+
+    assertThat(dangers(token, from).stream().findFirst())
+        .isEqualTo(Optional.of(Problem.TOKEN_GAINS_DENIAL.note("viewer")).filter(_ -> isDanger));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gina, broad, true", "gus, manual, false"})
+  void grantOfARegainedGroupIsADangerUnlessTheTokenHasMoreSpecificRules(
+      String user, String own, boolean isDanger) {
+    policy("broad", rule("*", "create", "read", "update", "delete", "list", "sudo"));
+    policy("auditor", rule("sys/*", "read", "list"));
+    policy("observer", rule("*", "read"));
+    String token = logIn(user, own);
+    vault.identity(
+        "group",
+        user,
+        "{'policies':['auditor','observer'],'member_entity_ids':'%s'}",
+        entityOf(token));
+    String from = beforeDeletingAUser();
+    vault.write(GROUPS + user, "{'member_entity_ids':[]}");
+
+    assertThat(dangers(token, from))
+        .filteredOn(note -> note.is(Problem.TOKEN_GAINS_DENIAL))
+        .isEqualTo(isDanger ? List.of(Problem.TOKEN_GAINS_DENIAL.note("auditor")) : List.of());
+  }
+
+  @Test
+  void recreatedGrantIsADangerIfItRestrictsTheParametersOfQuotas() {
+    policy(
+        "capped",
+        "path \"sys/quotas/config\" { capabilities = [\"read\", \"update\"]\n denied_parameters = { \"rate_limit_exempt_paths\" = [] } }");
+    String token = logIn("cara", "manual,capped");
+    String from = beforeDeletingAUser();
+    vault.delete(POLICIES + "capped");
+
+    assertThat(dangers(token, from)).contains(Problem.TOKEN_GAINS_DENIAL.note("capped"));
+  }
+
   @Test
   void moreSpecificRulesLetThePauseEndDespiteARecreatedDenial() {
     policy("no-sys", rule("sys/*", "deny"));
