@@ -1,9 +1,11 @@
 package vaultsnapshot.cli.cluster;
 
+import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Stage;
@@ -66,11 +68,7 @@ public final class StageTexts {
    */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Clients are still blocked. The CLI blocks them by adding rate limit quotas and lowering your existing ones, and it couldn't undo that. To unblock clients, delete the quotas with the commands below. Then reapply your own quota configuration, including rate_limit_exempt_paths in sys/quotas/config."
-          + state.stuckLimits().stream()
-              .map(Printable::shellWord)
-              .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
-              .collect(Collectors.joining());
+      return stuck(state.stuckLimits(), program);
     }
     if (!state.openedLimits().isEmpty()) {
       return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
@@ -85,6 +83,24 @@ public final class StageTexts {
           "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
               + END;
     };
+  }
+
+  /** Never suggests writing the quota configuration, from which {@code end-pause} reads. */
+  private static String stuck(List<String> paths, String program) {
+    String advice =
+        "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, because it holds your original settings. Log in as an administrator and run: %s"
+            .formatted(Printable.line(String.join(", ", paths)), RateLimits.CONFIG, END);
+    String deletions =
+        paths.stream()
+            .filter(path -> !path.equals(RateLimits.CONFIG))
+            .map(Printable::shellWord)
+            .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
+            .collect(Collectors.joining());
+    return deletions.isEmpty()
+        ? advice
+        : advice
+            + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate those that were yours:"
+            + deletions;
   }
 
   public static String sealable(SealableNamespace namespace) {

@@ -9,7 +9,8 @@ import vaultsnapshot.core.vault.DataApi;
 /**
  * Whether the clients of a cluster are still paused when a command ends.
  *
- * @param stuckLimits the API paths of the quotas that couldn't be reverted, and need a manual fix
+ * @param stuckLimits the API paths of the quotas, or of their configuration, that couldn't be
+ *     reverted
  * @param openedLimits the API paths of the quotas that were set to a very high rate, because their
  *     original rates are unknown
  */

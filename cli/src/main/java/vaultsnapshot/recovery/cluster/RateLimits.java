@@ -19,7 +19,7 @@ import vaultsnapshot.core.vault.http.VaultException;
  *     sys/quotas/rate-limit/NAME}
  */
 public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
-  static final String CONFIG = "sys/quotas/config";
+  public static final String CONFIG = "sys/quotas/config";
   static final String LIMITS = "sys/quotas/rate-limit";
 
   /** Reads the quotas and their configuration from the root namespace. */

@@ -93,6 +93,10 @@ final class ClientPauseTest {
 
     assertThat(rates()).containsExactly(0.0001, 20.0);
     assertThat(ClientPause.find(api)).as("for the next try").isPresent();
+
+    api.delete(FIRST);
+    assertThat(pause.end(api).mayBePaused()).as("after the suggested deletion").isFalse();
+    assertThat(cluster.data().get(CONFIG)).isEqualTo(before.get(CONFIG));
   }
 
   @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
@@ -157,6 +158,33 @@ final class PauseWayOutIT {
     assertThat(refused.err())
         .contains("a machine that hasn't contacted Vault")
         .doesNotContain("run 'vault login'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {CONFIG, LIMITS + "/all"})
+  void administratorsEndPauseIsSuggestedForWhatATokenCantReset(String readOnly) throws Exception {
+    vault.write(LIMITS + "/all", "{'rate':5000}");
+    new BaoSetup(vault.admin())
+        .policy(
+            "partial",
+            """
+            path "sys/quotas/*" { capabilities = ["create", "read", "update", "delete", "list"] }
+            path "%s" { capabilities = ["read"] }
+            """
+                .formatted(readOnly));
+    BaoAnswer created = vault.admin().post("auth/token/create", json("{'policies':['partial']}"));
+    TestCommandLine cli = vault.withToken(created.auth().get("client_token").getAsString());
+    vault.leavePause();
+
+    int exitCode = cli.run(List.of(), "end-pause", "--yes");
+
+    output(endPause(), 0);
+    assertThat(exitCode).as(cli::err).isEqualTo(3);
+    assertThat(cli.out())
+        .contains("as an administrator and run: vault-snapshot end-pause")
+        .doesNotContain("delete " + CONFIG);
+    assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
+    assertThat(vault.read(CONFIG).get("rate_limit_exempt_paths")).hasToString("[\"sys/health\"]");
   }
 
   /** Version 0.2.0 added no limits for the way out. */
