@@ -88,10 +88,18 @@ public final class ExternalHistory implements SnapshotHistory {
   private static SnapshotFolder openFolder(CommandContext context, HistoryAddress address)
       throws InvalidInputException {
     if (!address.isInS3()) {
-      return new LocalFolder(Path.of(address.folder()), context.clock());
+      return new LocalFolder(
+          Path.of(address.folder()), context.clock(), names -> warnOfUnreachable(context, names));
     }
     CatalogConnection store = CatalogConnection.openFolder(context, address);
     return new BucketFolder(store.s3(), store.settings(), Deadlines::lookUp);
+  }
+
+  /** Starts with the last names, which usually have the latest dates. */
+  private static void warnOfUnreachable(CommandContext context, List<String> names) {
+    context.warnOnce(
+        "Warning: Skipped these broken links or unreachable files, which may hide newer snapshots: %s. Check that their volumes are mounted and readable."
+            .formatted(Printable.line(Problems.firstOf(names.reversed(), ", "))));
   }
 
   private static Timeline.Progress progress(CommandContext context) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.OuterGzip;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -20,8 +22,14 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.FileStart;
 
-/** A history in a directory. */
-public record LocalFolder(Path directory, InstantSource clock) implements SnapshotFolder {
+/**
+ * A history in a directory.
+ *
+ * @param onUnreachable receives the relative names that a listing left out because they lead
+ *     nowhere, such as links to an unmounted volume. Any of them may be a snapshot or a subfolder
+ */
+public record LocalFolder(Path directory, InstantSource clock, Consumer<List<String>> onUnreachable)
+    implements SnapshotFolder {
   /** Returns what identifies a file's content; see {@link Read#version}. */
   public static String version(long sizeBytes, FileTime modified) {
     return sizeBytes + " " + modified;
@@ -38,7 +46,11 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
               .formatted(Printable.line(directory.toString())));
     }
     List<Listed> names = new ArrayList<>();
-    list(directory, subfolders, new HashSet<>(), names);
+    List<String> unreachable = new ArrayList<>();
+    list(directory, subfolders, new HashSet<>(), names, unreachable);
+    if (!unreachable.isEmpty()) {
+      onUnreachable.accept(unreachable);
+    }
     return names;
   }
 
@@ -46,7 +58,12 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
    * @param visited the real paths of the listed directories, because a symbolic link can lead back
    *     to one
    */
-  private void list(Path folder, Subfolders subfolders, Set<Path> visited, List<Listed> names)
+  private void list(
+      Path folder,
+      Subfolders subfolders,
+      Set<Path> visited,
+      List<Listed> names,
+      List<String> unreachable)
       throws IOException {
     if (!visited.add(folder.toRealPath())) {
       return;
@@ -72,12 +89,19 @@ public record LocalFolder(Path directory, InstantSource clock) implements Snapsh
           names.add(Listed.skippedFolder(subfolder));
         } else {
           names.add(new Listed(subfolder, Instant.EPOCH, 0));
-          list(path, subfolders, visited, names);
+          list(path, subfolders, visited, names, unreachable);
         }
       } else if (Files.isRegularFile(path)) {
         names.add(new Listed(name, Files.getLastModifiedTime(path).toInstant(), Files.size(path)));
+      } else if (isUnreachable(path)) {
+        unreachable.add(name);
       }
     }
+  }
+
+  /** A file that the job has just deleted doesn't count. */
+  private static boolean isUnreachable(Path path) {
+    return !Files.exists(path) && !Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
   }
 
   @Override

@@ -268,6 +268,16 @@ final class HistoryIT {
   }
 
   @Test
+  void restoreNamesABrokenLinkBeforeItWrites() throws IOException {
+    storage = Storage.DIRECTORY;
+    takeOld(3);
+    Files.createSymbolicLink(Path.of(history(), "last.snap"), folder.resolve("unmounted/a.snap"));
+
+    assertThat(run(0, List.of(), "restore", "newest", "--dry-run").err())
+        .containsOnlyOnce("last.snap");
+  }
+
+  @Test
   void searchSkipsAClusterWithOtherKeys() throws IOException {
     storage = Storage.DIRECTORY;
     store("other-keys.snap", dated(OpenableSnapshots.read("snapshot.snap"), ago(3)));

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.FakeKms;
@@ -93,6 +96,34 @@ final class HistoryLayoutsIT extends HistoryFixture {
           .contains("#unpack-or-decrypt-a-folder", "#download-the-versions-of-one-key");
     }
     assertThat(run(3, "verify", "5h").err()).contains("#download-the-versions-of-one-key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prod-2.snap", "latest", "daily", "2027/prod-2.snap"})
+  void brokenLinkOnlyWarns(String name) throws Exception {
+    storage = Storage.DIRECTORY;
+    store("2027/prod-1.snap", 2, 10);
+    Files.createSymbolicLink(Path.of(history(), name), folder.resolve("unmounted/backup"));
+
+    for (String command : List.of("list", "list --json", "verify", "verify --all")) {
+      String[] words = (command + " --history " + history() + "prod-*").split(" ", -1);
+      assertThat(runPlain(0, List.of(), words).err().lines())
+          .filteredOn(line -> line.contains("broken link"))
+          .singleElement()
+          .asString()
+          .contains("Warning", name);
+    }
+    assertThat(selectStrictly("2027/prod-1.snap")).contains("broken link");
+  }
+
+  @Test
+  void workingLinkIsASnapshot() throws Exception {
+    storage = Storage.DIRECTORY;
+    store("old.snap", 2, 10);
+    Path elsewhere = Files.write(folder.resolve("elsewhere"), snapshot(1, 20));
+    Files.createSymbolicLink(Path.of(history(), "new.snap"), elsewhere);
+
+    assertThat(selectStrictly("new.snap")).doesNotContain("broken link");
   }
 
   @ParameterizedTest
