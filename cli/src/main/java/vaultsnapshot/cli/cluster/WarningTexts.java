@@ -5,6 +5,7 @@ import static vaultsnapshot.cli.terminal.Rows.row;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -33,6 +34,14 @@ public final class WarningTexts {
               ("The snapshot contains data written by %s, but this cluster runs the older"
                       + " %s. An older version can misread or corrupt newer data.")
                   .formatted(snapshot, server));
+      case TargetWarning.MixedVersions(List<ServerVersion> versions) ->
+          Printable.line(
+              "The nodes run different versions %s, so restarting the active node can let another version take over and change the data."
+                  .formatted(
+                      versions.stream()
+                          .map(ServerVersion::toString)
+                          .sorted()
+                          .collect(Collectors.joining(", ", "(", ")"))));
       case TargetWarning.UntestedServer(ServerVersion server) ->
           untested("This cluster runs", server);
       case TargetWarning.UntestedSnapshot(ServerVersion snapshot) ->
@@ -92,6 +101,8 @@ public final class WarningTexts {
     return switch (warning) {
       case TargetWarning.NewerSnapshot _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
+      case TargetWarning.MixedVersions _ ->
+          "Finish or roll back the upgrade first: see docs/outage/upgrade-failed.md";
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
           "Check for a newer release of vault-snapshot. If there is none, try this command on a test cluster first. To copy your data to one, use 'restore --copy' (docs/reference/versions.md).";
       case TargetWarning.LargeMountTable table ->

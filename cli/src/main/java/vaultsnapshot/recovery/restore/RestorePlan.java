@@ -22,6 +22,7 @@ import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.NodeVersionCheck;
 import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
@@ -74,6 +75,7 @@ public record RestorePlan(
     Replacement replacement = impact.replacement();
     List<TargetWarning> warnings =
         new ArrayList<>(TargetCheck.runAll(cluster, comparison.target(), replacement.incoming()));
+    NodeVersionCheck.run(cluster, comparison.target()).ifPresent(warnings::add);
     warnings.addAll(impact.settings().warnings());
     Link link = Link.measure(cluster, replacement.sizeBytes(), InstantSource.system());
     UploadCheck.run(cluster, link, Duration.ZERO).ifPresent(warnings::add);

@@ -13,6 +13,9 @@ public sealed interface TargetWarning {
    */
   record NewerSnapshot(ServerVersion snapshot, ServerVersion server) implements TargetWarning {}
 
+  /** The target's nodes run different versions, as in a rolling upgrade. */
+  record MixedVersions(List<ServerVersion> versions) implements TargetWarning {}
+
   /** The target runs a newer version than any that the CLI was tested with. */
   record UntestedServer(ServerVersion server) implements TargetWarning {}
 

@@ -1,0 +1,46 @@
+package vaultsnapshot.recovery.restore.check;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+
+/** Detects a rolling upgrade, which the restarts after a restore could complete unintentionally. */
+public final class NodeVersionCheck {
+  private NodeVersionCheck() {}
+
+  /**
+   * Compares the versions that the nodes have reported to the active node. Asking it also works
+   * through a tunnel or a load balancer.
+   */
+  public static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target)
+      throws InterruptedException {
+    if (target.standbys().isEmpty()) {
+      return Optional.empty();
+    }
+    List<ServerVersion> versions =
+        nodes(cluster).stream()
+            .flatMap(node -> Json.text(node, "version").stream())
+            .filter(version -> !version.isEmpty())
+            .map(target.version()::reporting)
+            .distinct()
+            .toList();
+    return versions.stream().anyMatch(one -> versions.stream().anyMatch(one::isOlderThan))
+        ? Optional.of(new TargetWarning.MixedVersions(versions))
+        : Optional.empty();
+  }
+
+  private static List<JsonObject> nodes(VaultSession cluster) throws InterruptedException {
+    try {
+      return Json.objects(cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new), "nodes");
+    } catch (VaultException unknown) {
+      // A restore must not fail for the sake of a warning.
+      return List.of();
+    }
+  }
+}
