@@ -285,17 +285,23 @@ public final class ApprovalPrompt {
               paths -> exclude(pathsIn(orAsk(paths, "Paths to exclude, separated by spaces: ")))));
       Set<FullPath> outside = run.plan().writtenOutside();
       if (!outside.isEmpty()) {
-        choices.add(
-            choice(
-                "exclude [o]utside your times",
-                "o|outside",
-                _ -> narrow(run.withholding(PathsLeftOut.excluding(outside)), outside)));
+        choices.add(excludeOutside(outside));
       }
     }
     choices.addAll(otherPlans);
     choices.add(
         choice("[s]ave", "s|save", name -> saveAs(orAsk(name, "Save the plan as [plan.json]: "))));
     return new Menu(context, choices);
+  }
+
+  private Choice excludeOutside(Set<FullPath> outside) {
+    String refusal =
+        "Type o alone to exclude all writes outside your times, or e followed by the paths to exclude.";
+    return choice(
+            "exclude [o]utside your times",
+            "o|outside",
+            _ -> narrow(run.withholding(PathsLeftOut.excluding(outside)), outside))
+        .withoutArgument(() -> context.warn(refusal));
   }
 
   /** Returns a choice after which the prompt continues, even if its argument is wrong. */

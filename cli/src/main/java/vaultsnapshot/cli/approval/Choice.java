@@ -1,6 +1,8 @@
 package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -20,6 +22,25 @@ public record Choice(String label, String words, Action action) {
      * @param argument the rest of the answer, such as the time in {@code o 6h}
      */
     Optional<Answer> run(String argument) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Returns this option with a refusal of any argument, which the user would expect to narrow it.
+   * The rest of the label doesn't count as one.
+   */
+  public Choice withoutArgument(Runnable refusal) {
+    List<String> labelWords = List.of(label.replaceAll("[\\[\\]]", "").split(" ", -1));
+    return new Choice(
+        label,
+        words,
+        argument -> {
+          List<String> typed = List.of(argument.toLowerCase(Locale.ROOT).split("\\s+", -1));
+          if (argument.isEmpty() || labelWords.containsAll(typed)) {
+            return action.run("");
+          }
+          refusal.run();
+          return Optional.empty();
+        });
   }
 
   boolean matches(String answer) {

@@ -55,11 +55,7 @@ final class SecretMenu {
         change.has(SideEffect.KEEPS_VERSION) || change.has(SideEffect.LOSES_VALUE);
     List<Choice> choices = new ArrayList<>();
     if (offersFields && doesMoreThanRefill(change)) {
-      choices.add(
-          choice(
-              "[m]issing fields only",
-              "m|missing",
-              _ -> answerFor(fieldPicker().allMissing(), true)));
+      choices.add(missingFields());
     }
     if (offersFields) {
       choices.add(
@@ -140,6 +136,14 @@ final class SecretMenu {
       // The search works without this choice.
       return 0;
     }
+  }
+
+  private Choice missingFields() {
+    String refusal =
+        "Type m alone to recover all missing fields, or f followed by the names of those that you want.";
+    return choice(
+            "[m]issing fields only", "m|missing", _ -> answerFor(fieldPicker().allMissing(), true))
+        .withoutArgument(() -> execution.context().warn(refusal));
   }
 
   private Choice versions() {

@@ -133,6 +133,13 @@ final class AdviceIT {
   }
 
   @Test
+  void outsideChoiceTakesNoPaths() {
+    String times = "undo %s %s".formatted(cluster.time(2), cluster.time(1));
+    assertThat(run(3, times + " --path auth/ --path secret/colleague", "o auth/", "q"))
+        .contains("Type o alone");
+  }
+
+  @Test
   void undoKeepsTheTimesAndTheWriteThatWasExcludedAtThePrompt() {
     String times = "undo %s %s".formatted(cluster.time(2), cluster.time(1));
     String screen = run(3, times + " --path auth/ --path secret/colleague", "o", "q");

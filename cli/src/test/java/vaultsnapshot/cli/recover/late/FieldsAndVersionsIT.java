@@ -63,7 +63,7 @@ final class FieldsAndVersionsIT {
     put("shrunk", withPort(OLD));
     cluster.backUpUntil(3);
     put("searched", "{'a':'2','b':'3'}");
-    List<String> dropped = names("dropped", 16);
+    List<String> dropped = names("dropped", 18);
     vault.enable("plain", "kv1");
     vault.write("plain/db", OLD);
     vault.write("plain/worded", OLD);
@@ -189,6 +189,15 @@ final class FieldsAndVersionsIT {
     recover(0, "dropped4" + BEFORE, "f host username", "n", KEYS, "y");
 
     names("dropped", 5).forEach(name -> assertReads(name, ROTATED));
+  }
+
+  @Test
+  void missingFieldsChoiceTakesNoNames() {
+    assertThat(recover(0, "dropped16" + BEFORE, "m host", "f host", "y")).contains("Type m alone");
+    recover(0, "dropped17" + BEFORE, "missing fields only", "y");
+
+    assertReads("dropped16", "{'host':'VALUE-h','password':'VALUE-new'}");
+    assertReads("dropped17", ROTATED);
   }
 
   @Test
