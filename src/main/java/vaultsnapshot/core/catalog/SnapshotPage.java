@@ -82,7 +82,8 @@ public record SnapshotPage(
             "next",
             next,
             "deletedEarly",
-            deletedEarly,
+            // A job that only checks for an empty list must fail if the snapshots are unreadable.
+            deletedEarly.filter(keys -> !keys.isEmpty() || newestFailure.isEmpty()),
             "snapshots",
             list));
   }

@@ -156,6 +156,24 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
   }
 
   @Test
+  void listWithAnUnreadableNewestSnapshotOmitsAnEmptyDeletedEarly() {
+    showAsDeleted(Map.of(expired, now));
+    assertThat(cli(0, "list", "--json").out()).contains("\"deletedEarly\": []");
+
+    bucket.withoutKey(newest.key(), "KMS.KMSInvalidStateException");
+    assertThat(cli(3, "list", "--json").out()).doesNotContain("deletedEarly");
+  }
+
+  @Test
+  void listWithAnUnreadableNewestSnapshotStillReportsEarlyDeletions() {
+    bucket.withoutKey(newest.key(), "KMS.KMSInvalidStateException");
+    showAsDeleted(Map.of(monthly, now));
+    assertThat(
+            Json.texts(Json.object(cli(3, "list", "--json").out()).orElseThrow(), "deletedEarly"))
+        .containsExactly(monthly.key());
+  }
+
+  @Test
   void newerManualSnapshotDoesNotHideAnUnreadableScheduledOne() throws Exception {
     backUp(new SnapshotName("prod", now.minusSeconds(60), Optional.of("by-hand")));
     bucket.refusing(99, "(HEAD|GET) " + newest.key() + " .*", 403, "AccessDenied");
