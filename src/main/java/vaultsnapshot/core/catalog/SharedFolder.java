@@ -29,6 +29,12 @@ public record SharedFolder(SnapshotCatalog catalog) {
   /** The fewest snapshots that can show two clusters alternating. They are checked at any age. */
   private static final int MIN_CHECKED = 4;
 
+  /** Reads a snapshot's metadata. */
+  @FunctionalInterface
+  public interface Lookup {
+    Optional<BucketObject> find(SnapshotName name) throws BucketException, InterruptedException;
+  }
+
   /**
    * Returns a warning if the newest snapshots alternate between clusters, meaning that at least two
    * cluster IDs reappear after another ID. A rebuild followed by a restore of the old data makes
@@ -37,6 +43,11 @@ public record SharedFolder(SnapshotCatalog catalog) {
    * @throws IOException if a snapshot can't be read, unless the others show the problem
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
+    return findProblem(catalog::find);
+  }
+
+  /** Like {@link #findProblem()}, for a caller that learns more from the same requests. */
+  public Optional<String> findProblem(Lookup lookup) throws IOException, InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     String previousId = "";
     Set<String> cameBack = new HashSet<>();
@@ -44,7 +55,7 @@ public record SharedFolder(SnapshotCatalog catalog) {
     for (ListedSnapshot listed : newest()) {
       Optional<BucketObject> stored = Optional.empty();
       try {
-        stored = catalog.find(listed.name());
+        stored = lookup.find(listed.name());
       } catch (BucketException failure) {
         if (!failure.isRefusal()) {
           throw failure;

@@ -218,8 +218,9 @@ public final class Audit {
                     .formatted(storageClass)));
     Consumer<String> report =
         problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
+    RecentKeyCheck keys = new RecentKeyCheck(catalog, snapshots, problems);
     problems.check(
-        catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem().ifPresent(report));
+        catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem(keys).ifPresent(report));
     problems.check("incomplete uploads", this::checkUploads);
   }
 

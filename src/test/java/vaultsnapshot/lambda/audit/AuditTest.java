@@ -626,6 +626,26 @@ final class AuditTest {
   }
 
   @Test
+  void retiredKeyOfRecentSnapshotsIsOneProblem() throws Exception {
+    audit(NOW);
+    bucket.withoutKey("prod/20261103T.*", "KMS.KMSInvalidStateException");
+    assertThat(audit(NOW.plus(Duration.ofHours(1))).problems())
+        .singleElement()
+        .extracting(Problem::message)
+        .asString()
+        .contains(snapshot(HOURLY), "cancel-key-deletion");
+
+    bucket.withoutKey("prod/20261104T05.*", "KMS.KMSInvalidStateException");
+    assertThat(audit(NOW.plus(Duration.ofHours(2))).newProblems()).isZero();
+  }
+
+  @Test
+  void retiredKeyOfTheNewestSnapshotIsReportedOnce() throws Exception {
+    bucket.withoutKey("prod/" + NEWEST + ".*", "KMS.KMSInvalidStateException");
+    assertThat(audit().problems()).extracting(Problem::subject).containsExactly(snapshot(NEWEST));
+  }
+
+  @Test
   void archivingKeepsEarlierDamage() throws Exception {
     damage(MONTHLY);
     audit(NOW);

@@ -1,0 +1,56 @@
+package vaultsnapshot.lambda.audit;
+
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SharedFolder;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+
+/**
+ * Tests the KMS keys of the recent snapshots, by asking for their checksums in {@link
+ * SharedFolder}'s lookups. KMS can delete a retired key long before a snapshot's routine read.
+ */
+final class RecentKeyCheck implements SharedFolder.Lookup {
+  private final SnapshotCatalog catalog;
+  private final List<ListedSnapshot> snapshots;
+  private final ProblemList problems;
+  private boolean hasReported;
+
+  RecentKeyCheck(SnapshotCatalog catalog, List<ListedSnapshot> snapshots, ProblemList problems) {
+    this.catalog = catalog;
+    this.snapshots = snapshots;
+    this.problems = problems;
+  }
+
+  @Override
+  public Optional<BucketObject> find(SnapshotName name)
+      throws BucketException, InterruptedException {
+    if (hasReported || isTestedByReadBack(name)) {
+      return catalog.find(name);
+    }
+    try {
+      return catalog.findWithChecksum(name);
+    } catch (BucketException failure) {
+      if (!failure.isRefusal()) {
+        throw failure;
+      }
+      // The metadata doesn't need the key, so a refusal of this request has another cause.
+      Optional<BucketObject> stored = catalog.find(name);
+      // With a snapshot as its subject, the problem would be new whenever that snapshot changes.
+      problems.addFailure(
+          ProblemCode.SNAPSHOT_UNREADABLE,
+          catalog.keyPrefix(),
+          "At least one recent snapshot can't be read: ",
+          failure);
+      hasReported = true;
+      return stored;
+    }
+  }
+
+  private boolean isTestedByReadBack(SnapshotName name) {
+    return name.equals(snapshots.getFirst().name()) || name.equals(snapshots.getLast().name());
+  }
+}
