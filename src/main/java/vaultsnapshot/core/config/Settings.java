@@ -8,13 +8,15 @@ import java.util.List;
  *
  * @param samLocal whether the function runs under {@code sam local invoke}. Such a run doesn't tag
  *     any snapshot as expired
+ * @param logLevel the function's {@code ApplicationLogLevel}, below which Lambda drops log lines
  */
 public record Settings(
     List<URI> vaultAddresses,
     ProxySettings proxy,
     StorageSettings storage,
     StagingMode staging,
-    boolean samLocal) {
+    boolean samLocal,
+    String logLevel) {
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static Settings read(Environment environment) {
@@ -38,6 +40,7 @@ public record Settings(
             ? StorageSettings.read(environment).withoutRetentionDays()
             : StorageSettings.read(environment),
         StagingMode.read(environment),
-        samLocal);
+        samLocal,
+        environment.text("AWS_LAMBDA_LOG_LEVEL").orElse("INFO"));
   }
 }

@@ -90,6 +90,7 @@ public final class SetupCheck {
     if (dependencies.settings().staging() == StagingMode.TMP) {
       check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
     }
+    checkLogLevel(dependencies.settings().logLevel());
     if (!NativeCrypto.isActive()) {
       add(
           "crypto",
@@ -98,6 +99,16 @@ public final class SetupCheck {
               .formatted(System.getProperty("os.arch"), Runtime.version()));
     }
     return new SetupReport(run.name().cluster(), Version.NUMBER, checks);
+  }
+
+  private void checkLogLevel(String level) {
+    if (level.matches("(?i)WARN|ERROR|FATAL")) {
+      add(
+          "log level",
+          WARNING,
+          "The function's ApplicationLogLevel is %s, so Lambda drops the INFO lines that carry the alarms' metrics. Set it to INFO for both of the stack's functions."
+              .formatted(level));
+    }
   }
 
   private Run startRun(BackupRequest request, Instant deadline, Instant cleanUpDeadline) {

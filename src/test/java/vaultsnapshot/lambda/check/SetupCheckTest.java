@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupFixture;
@@ -90,6 +91,15 @@ final class SetupCheckTest {
     assertThat(bucket.requests("HEAD .*")).hasSize(1);
     assertThat(backup.revocations()).isEqualTo(1);
     assertThat(backup.downloads()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEBUG, false", "INFO, false", "WARN, true", "ERROR, true", "FATAL, true"})
+  void logLevelThatDropsTheMetricsIsAWarning(String level, boolean warns) throws Exception {
+    backup.with("AWS_LAMBDA_LOG_LEVEL", level);
+    SetupReport checks = check();
+    assertThat(checks.passed()).isTrue();
+    assertThat(names(checks, SetupReport.Result.WARNING).contains("log level")).isEqualTo(warns);
   }
 
   @Test
