@@ -306,7 +306,7 @@ final class DeployedStack implements AutoCloseable {
     Path answer = folder.resolve("answer.json");
     String result =
         aws(
-            "lambda invoke --cli-read-timeout 0 --function-name %s --payload %s %s"
+            "lambda invoke --cli-read-timeout 1860 --function-name %s --payload %s %s"
                 .formatted(
                     physicalIds.getOrDefault(function, function), event.replace(" ", ""), answer));
     try {

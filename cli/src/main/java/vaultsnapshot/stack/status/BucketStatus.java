@@ -232,9 +232,10 @@ final class BucketStatus {
         "Problems that the daily backup audit found stay listed until it runs again, even if you have fixed them. To start an audit now, ";
     try {
       // Without AWS_MAX_ATTEMPTS and --cli-read-timeout, the AWS CLI retries after a minute, which
-      // starts a second audit.
+      // starts a second audit. The timeout is just above the longest run. Without any, the command
+      // would hang once a NAT gateway has dropped its idle connection.
       return advice
-          + "run: AWS_MAX_ATTEMPTS=1 aws lambda invoke %s --cli-read-timeout 0 --function-name %s audit.json"
+          + "run: AWS_MAX_ATTEMPTS=1 aws lambda invoke %s --cli-read-timeout 1860 --function-name %s audit.json"
               .formatted(stack.account().cliOptions(), Printable.shellWord(stack.auditFunction()));
     } catch (ExplainedException unknownFunction) {
       return advice + "follow \"Start an audit now\" in docs/operate/alarms.md.";

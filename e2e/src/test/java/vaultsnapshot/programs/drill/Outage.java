@@ -94,7 +94,7 @@ final class Outage implements AutoCloseable {
   /** Invokes the function as its schedule could at any time. Returns whether it stored a backup. */
   boolean runSchedule() throws IOException, InterruptedException {
     String invoke =
-        "AWS_MAX_ATTEMPTS=1 aws lambda invoke --cli-read-timeout 0 --payload {} --function-name "
+        "AWS_MAX_ATTEMPTS=1 aws lambda invoke --cli-read-timeout 1860 --payload {} --function-name "
             + function;
     String screen = operator.type(invoke + " answer.json && jq -r .status answer.json || true");
     assertThat(screen)
