@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.simulation.Thing.Kind;
@@ -25,6 +26,7 @@ public final class ClusterView {
   private final BaoApi api;
   private final Map<String, Thing> things = new TreeMap<>();
   private final Map<String, String> kvVersions = new HashMap<>();
+  private final Map<String, String> kvExpiries = new HashMap<>();
   private final Map<String, String> enginesByPath = new HashMap<>();
   private final Map<String, String> enginesByAccessor = new HashMap<>();
 
@@ -46,6 +48,15 @@ public final class ClusterView {
    * value gets a new one.
    */
   public static Map<String, String> kvVersions(BaoApi api) {
+    return readKv(api).kvVersions;
+  }
+
+  /** Returns when {@code delete_version_after} will delete each KV v2 secret's value, by its ID. */
+  public static Map<String, String> kvExpiries(BaoApi api) {
+    return readKv(api).kvExpiries;
+  }
+
+  private static ClusterView readKv(BaoApi api) {
     ClusterView view = new ClusterView(api);
     mounts(api)
         .forEach((path, mount) -> {
@@ -53,7 +64,7 @@ public final class ClusterView {
             view.readEngine(path, mount);
           }
         });
-    return view.kvVersions;
+    return view;
   }
 
   /** Returns the path of the mount that each quota limits. */
@@ -142,6 +153,11 @@ public final class ClusterView {
     JsonObject metadata = read(path + "metadata/" + name);
     kvVersions.put(engine + name, text(metadata, "current_version"));
     BaoAnswer data = api.call("GET", path + "data/" + name, Optional.empty());
+    if (data.isSuccess()) {
+      Json.text(Json.objectOrEmpty(data.data(), "metadata"), "deletion_time")
+          .filter(time -> !time.isEmpty())
+          .ifPresent(time -> kvExpiries.put(engine + name, time));
+    }
     add(
         Kind.SECRET,
         engine + name,

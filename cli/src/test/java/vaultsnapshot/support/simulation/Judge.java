@@ -22,6 +22,8 @@ import vaultsnapshot.support.simulation.Thing.Kind;
  * @param after after the run
  * @param rewritten the IDs of the KV v2 secrets that later work has written, even with the same
  *     value
+ * @param expiring the IDs of the KV v2 secrets to which the accident gave an expiry, by writing
+ *     them under {@code delete_version_after}, even with the same value
  * @param path the value of {@code --path}, or an empty text
  * @param excluded the value of {@code --exclude}, or an empty text
  */
@@ -31,6 +33,7 @@ public record Judge(
     Map<String, Thing> now,
     Map<String, Thing> after,
     Set<String> rewritten,
+    Set<String> expiring,
     String path,
     String excluded) {
 
@@ -54,7 +57,14 @@ public record Judge(
           .forEach(copy -> copies.put(old.id(), copy));
     }
     return new Judge(
-        withIds(from, copies), withIds(to, copies), now, after, rewritten, path, excluded);
+        withIds(from, copies),
+        withIds(to, copies),
+        now,
+        after,
+        rewritten,
+        expiring,
+        path,
+        excluded);
   }
 
   private static Map<String, Thing> withIds(Map<String, Thing> view, Map<String, String> ids) {
@@ -89,7 +99,10 @@ public record Judge(
         faults.add("not undone, though nothing is in the way: " + describe(id));
       }
     }
-    Set<String> leftPaths = left.stream().flatMap(this::pathsOf).collect(Collectors.toSet());
+    Set<String> leftPaths =
+        Stream.concat(left.stream(), expiring.stream().filter(this::hasLaterValue))
+            .flatMap(this::pathsOf)
+            .collect(Collectors.toSet());
     named.stream()
         // The judge doesn't read the keys of CAs, which ones are the default, and KV's settings.
         .filter(each ->
@@ -103,6 +116,13 @@ public record Judge(
       faults.add(plan.status() + " with exit code " + exitCode);
     }
     return faults;
+  }
+
+  /** Later work on a value that had only gained an expiry is a conflict, which no view shows. */
+  private boolean hasLaterValue(String id) {
+    return from.containsKey(id)
+        && (rewritten.contains(id)
+            || !Objects.equals(valueOf(to.get(id), "value"), valueOf(now.get(id), "value")));
   }
 
   private boolean isLogin(String id) {

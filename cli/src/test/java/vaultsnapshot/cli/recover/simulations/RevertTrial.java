@@ -44,6 +44,7 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
             withoutKeptLinks(later, revert),
             withoutKeptLinks(ClusterView.read(vault.admin()), revert),
             Set.of(),
+            Set.of(),
             "",
             "");
     List<String> faults = judge.withCopies().findFaults(result.exitCode(), revert);

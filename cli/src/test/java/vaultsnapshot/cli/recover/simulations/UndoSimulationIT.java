@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,9 +61,19 @@ final class UndoSimulationIT {
     INTERRUPTED
   }
 
-  private record Moment(Map<String, Thing> view, Map<String, String> kvVersions, String snapshot) {}
+  private record Moment(
+      Map<String, Thing> view,
+      Map<String, String> kvVersions,
+      Map<String, String> kvExpiries,
+      String snapshot) {}
 
-  private record Incident(Moment from, Moment to) {}
+  private record Incident(Moment from, Moment to) {
+    Set<String> secretsWithANewExpiry() {
+      Map<String, String> expiries = new HashMap<>(to.kvExpiries());
+      expiries.entrySet().removeAll(from.kvExpiries().entrySet());
+      return expiries.keySet();
+    }
+  }
 
   @BeforeAll
   static void start() {
@@ -117,7 +128,11 @@ final class UndoSimulationIT {
   private Moment now() {
     Map<String, Thing> view = ClusterView.read(vault.admin());
     clients.encrypt(view);
-    return new Moment(view, ClusterView.kvVersions(vault.admin()), vault.snapshot());
+    return new Moment(
+        view,
+        ClusterView.kvVersions(vault.admin()),
+        ClusterView.kvExpiries(vault.admin()),
+        vault.snapshot());
   }
 
   private Set<String> secretsWrittenSince(Moment moment) {
@@ -216,6 +231,7 @@ final class UndoSimulationIT {
             now,
             after,
             rewritten,
+            incident.secretsWithANewExpiry(),
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
     JsonPlan run = JsonPlan.parse(first.out());
