@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -233,7 +234,7 @@ public record KvCommand(CommandContext context) {
   private void printJson(KvSecret secret) {
     Object data =
         secret.metadata().isPresent()
-            ? Map.of("data", secret.data(), "metadata", secret.metadata().get())
+            ? new TreeMap<>(Map.of("data", secret.data(), "metadata", secret.metadata().get()))
             : secret.data();
     context.printData(JSON.toJson(Map.of("data", data)));
   }
