@@ -49,6 +49,8 @@
     <!-- Runs of the integration tests that happen at the same time need different names for their files. -->
     <it.run>failsafe</it.run>
     <coverage.agent />
+    <!-- Java refuses to start with two garbage collectors, and JAVA_TOOL_OPTIONS may have selected one. -->
+    <test.collector />
 
     <!-- Lambda's java25 runtime uses these flags. The integration tests run the function with them. -->
     <lambda.jvm.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</lambda.jvm.flags>
@@ -371,7 +373,6 @@
             <arg>-Xlint:all,-processing,-serial</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -382,7 +383,7 @@
           <workingDirectory>${repository.root}</workingDirectory>
           <reportsDirectory>${repository.root}/target/surefire-reports</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC ${coverage.agent}</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 ${test.collector} ${coverage.agent}</argLine>
           <environmentVariables>
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
@@ -413,6 +414,8 @@
         <spotless.check.skip>true</spotless.check.skip>
         <skipTests>true</skipTests>
         <skipITs>true</skipITs>
+        <!-- The scripts remove the user's collector. The threads of G1 would take time from the servers. -->
+        <test.collector>-XX:+UseSerialGC</test.collector>
       </properties>
       <build>
         <plugins>
@@ -536,7 +539,7 @@
               <!-- In this order, the longest classes start early, and short ones end the run. -->
               <runOrder>reversealphabetical</runOrder>
               <!-- The optimising compiler would only take time from the servers. -->
-              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${coverage.agent}</argLine>
+              <argLine>-XX:TieredStopAtLevel=1 ${test.collector} ${coverage.agent}</argLine>
               <!-- Many servers share the processors. With one thread each, they waste less time on looking for work. -->
               <environmentVariables>
                 <GOMAXPROCS>1</GOMAXPROCS>

@@ -2,12 +2,18 @@
 
 import concurrent.futures
 import os
+import pathlib
+import shlex
 import signal
 import subprocess
 import sys
 import threading
 import time
 
+from . import java_variables
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+SCRIPTS = "bench cli/src/main/assembly/vault-snapshot demo drill mvnw test tools vault-snapshot"
 PROGRESS_INTERVAL_SECONDS = 20
 LOG_TAIL_LINES = 40
 # Maven prints this advice after errors.
@@ -20,6 +26,12 @@ _stopping = threading.Event()
 
 class ScriptError(Exception):
     """Stops the script. The message says what failed and, if known, how to fix it."""
+
+
+def check_file_modes():
+    """Some programs unpack a zip file without its file modes, and then no script can start another."""
+    if not all(os.access(ROOT / script, os.X_OK) for script in ("mvnw", "tools/install", "tools/maven/mvn", "tools/missing")):
+        raise ScriptError(f"The project's scripts aren't executable. Run: cd {shlex.quote(str(ROOT))} && chmod -R +x {SCRIPTS}")
 
 
 def say(text=""):
@@ -130,18 +142,28 @@ def _print_progress(title, started, ended):
 def run_main(main, name):
     """Runs main and exits with its result. Prints a ScriptError without a traceback.
 
-    SIGTERM and SIGHUP stop the script like Ctrl-C, so that it cleans up.
+    SIGTERM and SIGHUP stop the script like Ctrl-C, so that it cleans up. The Java programs that it starts don't get
+    the user's logging options and garbage collector.
     """
     def interrupt(number, frame):
         raise KeyboardInterrupt
 
     signal.signal(signal.SIGTERM, interrupt)
     signal.signal(signal.SIGHUP, interrupt)
+    java_variables.remove_logging_and_collector(os.environ)
     try:
-        sys.exit(main())
+        sys.exit(_explaining_file_modes(main))
     except ScriptError as error:
         say(f"{name}: {error}")
         sys.exit(1)
     except KeyboardInterrupt:
         say(f"{name}: stopped")
         sys.exit(130)
+
+
+def _explaining_file_modes(main):
+    try:
+        return main()
+    except PermissionError:
+        check_file_modes()
+        raise

@@ -6,7 +6,7 @@ import pathlib
 import re
 import shutil
 
-from . import prerequisites, runtimes, without_credentials
+from . import console, prerequisites, runtimes, without_credentials
 
 JAVA_VERSION = 25
 
@@ -40,6 +40,7 @@ def environment(with_servers=False):
     """
     variables = {**os.environ, "JAVA_HOME": str(find_jdk())}
     if not prerequisites.has_maven(without_credentials(variables)):
+        console.check_file_modes()
         variables["PATH"] = f"{prerequisites.WRAPPER}{os.pathsep}{variables.get('PATH', os.defpath)}"
         # Without unzip, the wrapper downloads another file, and reports that its hash is wrong.
         if not shutil.which("unzip"):

@@ -30,7 +30,7 @@ PYTHON_3_12_OR_3_13 = range(12, 14)
 
 def missing(*programs: str) -> ScriptError:
     """Returns one error for all programs. tools/missing knows their names."""
-    return ScriptError(_output(str(TOOLS / "missing"), *programs).strip())
+    return ScriptError(_output("/bin/sh", str(TOOLS / "missing"), *programs).strip())
 
 
 def has_maven(environment: dict[str, str]) -> bool:

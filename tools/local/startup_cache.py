@@ -13,7 +13,7 @@ import zlib
 
 from . import console, java_runtime
 
-# Java refuses to start with two collectors, and JAVA_TOOL_OPTIONS may have selected one.
+# Java refuses to start with two collectors, and a file of options, such as -XX:VMOptionsFile, may have selected one.
 SERIAL_GC = ["-XX:+UseSerialGC", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:-UseShenandoahGC"]
 
 

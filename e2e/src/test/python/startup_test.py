@@ -31,9 +31,10 @@ class StartupTest(unittest.TestCase):
         shutil.copy(max((ROOT / "target").glob("*-cli.jar")), self.jar)
 
     def test_launcher_uses_the_cache(self) -> None:
-        # Unlike JDK_JAVA_OPTIONS, this variable overrides the launcher's -Xlog:disable.
+        # The launcher doesn't look into this file. Unlike JDK_JAVA_OPTIONS, the variable overrides its -Xlog:disable.
+        (self.folder / "options").write_text("-Xlog:class+load:stderr")
         result = subprocess.run([ROOT / "vault-snapshot", "--version"], capture_output=True, text=True,
-                                env={**os.environ, "_JAVA_OPTIONS": "-Xlog:class+load:stderr"})
+                                env={**os.environ, "_JAVA_OPTIONS": f"-XX:VMOptionsFile={self.folder}/options"})
         self.assertRegex(result.stdout, r"^vault-snapshot \S+\n$")
         self.assertTrue(CACHED in result.stderr)
 
