@@ -12,8 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
@@ -44,15 +46,22 @@ final class ReleasedPlansIT {
 
   @BeforeAll
   static void restoreTheDamagedCluster() throws IOException {
-    JsonObject stored = read("keys");
-    keys =
-        new ClusterKeys(
-            "s." + stored.get("root_token_without_prefix").getAsString(),
-            Json.texts(stored, "keys_base64"),
-            1);
+    keys = readKeys("keys", "s.");
     vault = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
+    forceRestore(vault, "after.snap", keys);
+  }
+
+  private static ClusterKeys readKeys(String name, String tokenPrefix) throws IOException {
+    JsonObject stored = read(name);
+    return new ClusterKeys(
+        tokenPrefix + stored.get("root_token_without_prefix").getAsString(),
+        Json.texts(stored, "keys_base64"),
+        1);
+  }
+
+  private static void forceRestore(OperatedCluster vault, String snapshot, ClusterKeys keys) {
     LocalNode node = vault.cluster().leader();
-    vault.admin().restore(FIXTURES.resolve("after.snap"), true);
+    vault.admin().restore(FIXTURES.resolve(snapshot), true);
     Waiting.until("the node seals itself", Duration.ofMinutes(1), node::isSealed);
     node.kill();
     node.start();
@@ -71,7 +80,12 @@ final class ReleasedPlansIT {
 
   private static JsonPlan apply(String name, String option, int expectedExitCode)
       throws IOException {
-    JsonObject plan = read(name);
+    return apply(vault, keys, read(name), option, expectedExitCode);
+  }
+
+  private static JsonPlan apply(
+      OperatedCluster vault, ClusterKeys keys, JsonObject plan, String option, int expectedExitCode)
+      throws IOException {
     for (JsonObject snapshot : Json.objects(plan, "snapshots")) {
       snapshot.addProperty(
           "location", FIXTURES.resolve(snapshot.get("location").getAsString()).toString());
@@ -95,6 +109,70 @@ final class ReleasedPlansIT {
     for (String file : List.of(name, "0.4/" + name)) {
       assertThat(apply(file, "--dry-run").changes())
           .containsOnlyKeys(new JsonPlan(read(file)).changes().keySet());
+    }
+  }
+
+  @Test
+  void planWithoutAMacOfItsExclusionsMustNotExcludeWhatItWrites() throws IOException {
+    JsonObject plan = read("recover");
+    plan.getAsJsonArray("excluded").add("kv/changed");
+
+    assertThat(apply(vault, keys, plan, "--dry-run", 2).status()).isEqualTo("not-started");
+  }
+
+  /**
+   * The plans in {@code access} were saved on a Vault cluster, because OpenBao has no GitHub auth
+   * method. Each name ends with the version that saved the plan. They recreate a role with
+   * bindings, a GitHub team, a disabled entity and a group with a subgroup, and move a group alias
+   * back.
+   */
+  @Nested
+  @Tag("vault")
+  final class AccessChanges {
+    @AutoClose private static OperatedCluster cluster;
+    private static ClusterKeys clusterKeys;
+
+    @BeforeAll
+    static void restoreTheDamagedCluster() throws IOException {
+      clusterKeys = readKeys("access/keys", "hvs.");
+      cluster = new OperatedCluster(LocalCluster.builder().product(Product.VAULT).start());
+      forceRestore(cluster, "access/after.snap", clusterKeys);
+    }
+
+    private static JsonPlan dryRun(JsonObject plan, int expectedExitCode) throws IOException {
+      return apply(cluster, clusterKeys, plan, "--dry-run", expectedExitCode);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undo-0.3", "undo-0.4", "undo-0.13"})
+    void planMayLackWhatItsVersionDidNotShow(String name) throws IOException {
+      JsonObject plan = read("access/" + name);
+
+      assertThat(dryRun(plan, 0).changes()).isEqualTo(new JsonPlan(plan).changes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "undo-0.4, identity/entity/name/disabled, notes",
+      "undo-0.13, auth/approle/role/bound, fields"
+    })
+    void planMustKeepWhatItsVersionShowed(String name, String path, String list)
+        throws IOException {
+      JsonObject plan = read("access/" + name);
+      new JsonPlan(plan).change(path).getAsJsonArray(list).remove(0);
+
+      assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
+    }
+
+    @Test
+    void planDoesNotBecomeOlderByLosingTheMacOfItsExclusions() throws IOException {
+      JsonObject plan = read("access/undo-0.13");
+      plan.remove("excludedMac");
+
+      JsonPlan refused = dryRun(plan, 3);
+
+      assertThat(new JsonPlan(plan).changes().keySet())
+          .allMatch(path -> refused.codes(path).contains(Problem.CHANGED_SINCE_SAVED));
     }
   }
 
