@@ -428,8 +428,7 @@ public final class ApprovalPrompt {
   }
 
   void save(Path file) throws ExplainedException {
-    SavedPlan.write(
-        file, report, run.request(), run.macs(report, false), context.clock().instant());
+    SavedPlan.write(file, report, run.request(), run.macs(report), context.clock().instant());
     context.printData(
         report.plan().changes().isEmpty()
             ? "Saved the plan, which has no changes."

@@ -138,9 +138,7 @@ public record PlanExecution(
     ApprovedPlan approved = saved.get().approved();
     SavedPlanCheck check =
         new SavedPlanCheck(
-            approved,
-            planned.macs(fresh, approved.isLegacy()),
-            fresh.operation() == PlanReport.Operation.UNDO);
+            approved, planned.macs(fresh), fresh.operation() == PlanReport.Operation.UNDO);
     LimitedRun<PreparedRun> limited = LimitedRun.of(planned, check);
     if (!limited.outdated().isEmpty()) {
       PlanReport report = limited.run().report(Optional.empty());

@@ -73,7 +73,7 @@ public interface PreparedRun extends Replannable<PreparedRun> {
     return planned().conclude(ofWrites);
   }
 
-  default PlanMacs macs(PlanReport report, boolean isLegacy) {
+  default PlanMacs macs(PlanReport report) {
     Optional<OpenSnapshot> source = planned().sourceIfAny();
     if (source.isEmpty()) {
       return PlanMacs.withoutKeys(request());
@@ -81,7 +81,6 @@ public interface PreparedRun extends Replannable<PreparedRun> {
     return PlanMacs.of(
         source.get().keyring(),
         report.snapshots().stream().map(PlanReport.Snapshot::sha256).toList(),
-        request(),
-        isLegacy);
+        request());
   }
 }

@@ -4,8 +4,8 @@ package vaultsnapshot.recovery.plan;
  * The hash of a mount's items and settings. It has no salt, so never print it.
  *
  * @param current the hash that new saved plans cover
- * @param withDeletedVersions the hash that the plans of version 0.12 cover. It changes whenever a
- *     KV version expires
+ * @param withDeletedVersions the hash that also changes when a KV version expires, which only
+ *     {@code OlderPlanRules} accepts
  */
 public record MountHash(String current, String withDeletedVersions) {
   @Override

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.saved;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +10,6 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -25,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Decides whether the reviewer of a saved plan has seen a fact of a fresh plan, such as a changed
  * field or a note. A fact counts as reviewed only if the file has it with the same values, or if
- * this class exempts it. A fresh plan may have fewer facts than the file, for example after an
- * interrupted run.
+ * this class or {@link OlderPlanRules} exempts it. A fresh plan may have fewer facts than the file,
+ * for example after an interrupted run.
  */
 final class ReviewedFacts {
   /**
@@ -76,37 +74,24 @@ final class ReviewedFacts {
 
   private final ApprovedPlan saved;
   private final PlanMacs macs;
-  private final boolean predatesBindings;
-  private final Set<Note.Code> ignored = new HashSet<>(IGNORED);
+  private final OlderPlanRules older;
   private final Map<FullPath, List<Note>> notes = new HashMap<>();
 
-  ReviewedFacts(ApprovedPlan saved, PlanMacs macs, boolean isUndo) {
+  ReviewedFacts(ApprovedPlan saved, PlanMacs current, boolean isUndo) {
     this.saved = saved;
-    this.macs = macs;
-    this.predatesBindings = saved.predatesBindings(macs);
+    this.macs = OlderPlanRules.withKeyOf(saved, current);
+    this.older = new OlderPlanRules(saved, macs, isUndo);
     saved.plan().changes().forEach(change -> add(change.path(), change.notes()));
     saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
-    ignored.addAll(HARMLESS);
-    ignored.addAll(SAFEGUARDS);
-    if (isUndo) {
-      // Files up to version 0.13 lack this note. The subgroups come from the approved snapshot.
-      ignored.add(SideEffect.REGAINS_SUBGROUPS);
-    }
-    if (saved.isLegacy()) {
-      ignored.addAll(
-          Set.of(
-              SideEffect.FROM_DESTROYED_VERSION,
-              SideEffect.RECREATED_DISABLED,
-              SideEffect.GAINS_ALIAS_MEMBERS,
-              SideEffect.LOSES_ALIAS_MEMBERS));
-      if (isUndo) {
-        ignored.add(SideEffect.IN_MOVED_MOUNT);
-      }
-    }
   }
 
   private void add(FullPath path, List<Note> more) {
     notes.computeIfAbsent(path, _ -> new ArrayList<>()).addAll(more);
+  }
+
+  /** An edited file could show a path as excluded although the plan writes it. */
+  boolean hasIntactExclusions() {
+    return saved.hasExcludedMac(macs.ofExclusions(saved.excluded())) || older.acceptsExclusions();
   }
 
   boolean cover(PlannedChange listed, PlannedChange fresh) {
@@ -114,7 +99,7 @@ final class ReviewedFacts {
         && listed.access().isPresent() == fresh.access().isPresent()
         && secretIds(listed).containsAll(secretIds(fresh))
         // A change that was approved as an undelete must still be one, and not write a new version
-        // instead. This also applies to files from version 0.3.0.
+        // instead.
         && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
         && coversFields(listed, fresh)
         && coversReplacement(listed, fresh)
@@ -131,10 +116,9 @@ final class ReviewedFacts {
    * that was saved for a missing secret.
    */
   private boolean hasListedState(PlannedChange listed, PlannedChange fresh) {
-    String mac = saved.macs().get(listed.path());
-    boolean isSame = macs.matches(fresh, mac);
+    boolean isSame = saved.hasMac(fresh, macs.ofChange(fresh)) || older.acceptsMac(fresh);
     return fresh.has(SideEffect.HAS_NO_VERSION)
-        ? (isSame || macs.ofChange(fresh.path(), Difference.MISSING.seen()).equals(mac))
+        ? (isSame || saved.hasMac(fresh, macs.ofChange(fresh.path(), Difference.MISSING.seen())))
         : (isSame && listed.action() == fresh.action());
   }
 
@@ -145,35 +129,21 @@ final class ReviewedFacts {
   private boolean coversFields(PlannedChange listed, PlannedChange fresh) {
     Map<String, List<FieldDiff>> byName =
         listed.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
-    // Files from before version 0.5 don't list the bindings of a recreated role, so don't require
-    // them. The bindings come from the snapshot, which the MAC covers.
-    boolean ignoresBindings = predatesBindings && fresh.action() != PlannedChange.Action.UPDATE;
-    boolean ignoresPolicies = macs.predatesMappedPolicies(fresh, saved.macs().get(listed.path()));
     return fresh.fields().stream()
-        .filter(field -> !(ignoresPolicies && FieldDiffs.isMappedPolicies(field)))
-        .filter(field -> !(ignoresBindings && FieldDiffs.isBinding(field)))
+        .filter(field -> !older.mayOmit(fresh, field))
         .allMatch(field ->
             byName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(seen -> includes(seen, field)));
   }
 
   private static boolean coversReplacement(PlannedChange listed, PlannedChange fresh) {
-    if (listed.comparedWithCurrent().isPresent()) {
-      return fresh.edits().stream()
-          .allMatch(field ->
-              listed.edits().stream()
-                  .anyMatch(seen -> seen.name().equals(field.name()) && includes(seen, field)));
+    if (listed.comparedWithCurrent().isEmpty()) {
+      return fresh.comparedWithCurrent().isEmpty() || OlderPlanRules.mayOmitComparison(fresh);
     }
-    // Files from before version 0.11 have no comparison. They show what is added, and their MAC
-    // covers the settings, but they name no member, group or alias that goes.
-    return fresh.comparedWithCurrent().orElse(List.of()).stream()
-        .noneMatch(ReviewedFacts::removesLink);
-  }
-
-  private static boolean removesLink(FieldDiff field) {
-    return field instanceof FieldDiff.Members list
-        && !list.name().equals("policies")
-        && !list.removed().isEmpty();
+    return fresh.edits().stream()
+        .allMatch(field ->
+            listed.edits().stream()
+                .anyMatch(seen -> seen.name().equals(field.name()) && includes(seen, field)));
   }
 
   private static boolean includes(FieldDiff listed, FieldDiff fresh) {
@@ -204,7 +174,10 @@ final class ReviewedFacts {
   }
 
   private boolean isAmong(List<Note> listed, Note fresh) {
-    return ignored.contains(fresh.code())
+    return IGNORED.contains(fresh.code())
+        || HARMLESS.contains(fresh.code())
+        || SAFEGUARDS.contains(fresh.code())
+        || older.mayOmit(fresh)
         || listed.stream()
             .anyMatch(each ->
                 each.is(fresh.code())

@@ -42,9 +42,13 @@ public final class SavedPlanCheck {
    */
   public SavedPlanCheck(ApprovedPlan saved, PlanMacs macs, boolean isUndo)
       throws InvalidInputException {
-    saved.requireIntactExclusions(macs);
     this.saved = saved;
     this.reviewed = new ReviewedFacts(saved, macs, isUndo);
+    if (!reviewed.hasIntactExclusions()) {
+      throw new InvalidInputException(
+          "--plan",
+          "the file's 'excluded' list or its 'request' was edited, which can't change what the plan writes. To leave out a path, create a new plan with --exclude PATH --out FILE. Nothing was changed.");
+    }
     saved.plan().changes().forEach(change -> listed.put(change.path(), change));
   }
 

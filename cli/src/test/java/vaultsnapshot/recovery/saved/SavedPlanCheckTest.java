@@ -105,12 +105,18 @@ final class SavedPlanCheckTest {
             excluded,
             excludedInRequest,
             Optional.of(
-                    isOfVersion04
-                        ? MACS.ofExclusionsWithoutBindings(excluded)
-                        : MACS.ofExclusions(excluded))
+                    isOfVersion04 ? MACS.ofExclusions(excluded, "") : MACS.ofExclusions(excluded))
                 .filter(_ -> !isLegacy)),
         MACS,
         isUndo);
+  }
+
+  /** Returns the facts of a file that this version has saved with one change. */
+  private static ReviewedFacts reviewing(PlannedChange change) {
+    Map<FullPath, String> macs = Map.of(change.path(), MACS.ofChange(change));
+    Optional<String> excludedMac = Optional.of(MACS.ofExclusions(Set.of()));
+    return new ReviewedFacts(
+        new ApprovedPlan(plan(change), macs, Set.of(), Set.of(), excludedMac), MACS, true);
   }
 
   /** Plans again as a planner would whose items are independent. */
@@ -155,13 +161,7 @@ final class SavedPlanCheckTest {
     PlannedChange bare = change(Action.CREATE, "team", 0);
     PlannedChange fresh =
         change(Action.CREATE, "team", 0, new FieldDiff.Value("value", "none", "a"));
-    Map<FullPath, String> macs = Map.of(fresh.path(), MACS.ofChange(fresh));
-    ReviewedFacts current =
-        new ReviewedFacts(
-            new ApprovedPlan(
-                plan(fresh), macs, Set.of(), Set.of(), Optional.of(MACS.ofExclusions(Set.of()))),
-            MACS,
-            true);
+    ReviewedFacts current = reviewing(fresh);
 
     assertThat(covers(bare, fresh)).isTrue();
     assertThat(current.cover(fresh, fresh)).isTrue();
@@ -510,15 +510,14 @@ final class SavedPlanCheckTest {
     PlannedChange reviewed = update("kv/").movingAside(Optional.of(new MountHash("a", "b")));
     PlannedChange edited = update("kv/").movingAside(Optional.of(new MountHash("c", "d")));
 
-    assertThat(MACS.matches(reviewed, MACS.ofChange(reviewed))).isTrue();
-    assertThat(MACS.matches(edited, MACS.ofChange(reviewed))).isFalse();
-    assertThat(MACS.matches(change(Action.UPDATE, "a", 2), MACS.ofChange(update("a")))).isFalse();
+    assertThat(reviewing(reviewed).cover(reviewed, reviewed)).isTrue();
+    assertThat(reviewing(reviewed).cover(reviewed, edited)).isFalse();
+    assertThat(reviewing(update("a")).cover(update("a"), change(Action.UPDATE, "a", 2))).isFalse();
   }
 
   @Test
   void macOfVersion04CoversTheExclusions() {
-    assertThat(MACS.ofExclusionsWithoutBindings(Set.of(KV)))
-        .isNotEqualTo(MACS.ofExclusionsWithoutBindings(Set.of()));
+    assertThat(MACS.ofExclusions(Set.of(KV), "")).isNotEqualTo(MACS.ofExclusions(Set.of(), ""));
   }
 
   @Test
