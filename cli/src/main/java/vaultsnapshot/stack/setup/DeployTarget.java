@@ -223,4 +223,8 @@ public record DeployTarget(
   public Map<String, String> tags() throws InvalidInputException {
     return SamTags.of(config);
   }
+
+  void requireValidTags() throws InvalidInputException {
+    tags();
+  }
 }

@@ -38,8 +38,7 @@ record LoginSecret(AwsAccount account, String id) {
    * Builds the JSON value of the secret from the AppRole credentials and the user's connection
    * settings. It omits the user's TLS client certificate, which is a personal credential.
    */
-  static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders)
-      throws InvalidInputException {
+  static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders) {
     return new Secret(
         Json.of(
                 "role_id",
@@ -47,7 +46,7 @@ record LoginSecret(AwsAccount account, String id) {
                 "secret_id",
                 login.secretId().map(Secret::value),
                 "ca_cert",
-                cas(vault),
+                Optional.of(cas(vault)).filter(pem -> !pem.isEmpty()),
                 "tls_server_name",
                 vault.tlsServerName(),
                 "headers",
@@ -55,15 +54,17 @@ record LoginSecret(AwsAccount account, String id) {
             .toString());
   }
 
-  static Optional<String> cas(VaultSettings vault) throws InvalidInputException {
-    String pem = vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
-    if (pem.length() > MAX_CA_LENGTH) {
+  private static String cas(VaultSettings vault) {
+    return vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
+  }
+
+  static void requireRoomForCas(VaultSettings vault) throws InvalidInputException {
+    if (cas(vault).length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
           "Configuration error",
           "Your %d CA certificates don't fit in a Secrets Manager secret. Set VAULT_CACERT to a file with only the cluster's CA"
               .formatted(vault.caCertificates().size()));
     }
-    return Optional.of(pem).filter(text -> !text.isEmpty());
   }
 
   /** Returns the ARN if the secret exists. */

@@ -51,67 +51,31 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     SamConfig config = request.readConfig();
     DeployTarget target = DeployTarget.find(aws, config, request.parameters().keySet());
     target.refuseForeignStack();
-    Optional<String> secret = findSecret(config, target);
-    Map<String, String> present = config.parameters();
-    Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
+    Optional<String> secretArn = findSecret(config, target);
+
     // Keep an existing environment's VaultAddr, which can differ from the user's VAULT_ADDR on
     // purpose. This requires an existing secret, because only its credentials, which are verified
     // below, prove that both addresses lead to the same cluster.
     boolean keepsAddresses =
-        config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
-    wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
-    wanted.putAll(request.parameters());
-    boolean hasTopic = !present.getOrDefault("AlarmTopicArn", "").isEmpty();
-    if (!wanted.containsKey("AlarmEmail")
-        && present.getOrDefault("AlarmEmail", "").matches("|you@example\\.com")
-        && !config.isUsed()) {
-      if (!hasTopic) {
-        throw new InvalidInputException(
-            "--email is missing. Setup requires an email address to alert when backups stop. Add --email ADDRESS.");
-      }
-      wanted.put("AlarmEmail", "\"\"");
-    }
-    List<URI> addresses = parse(wanted.getOrDefault("VaultAddr", ""));
+        config.isUsed() && secretArn.isPresent() && config.parameters().containsKey("VaultAddr");
+    String vaultAddr = keepsAddresses ? parameter(config, "VaultAddr") : functionAddresses();
+    Map<String, String> changed = changedParameters(request, config, vaultAddr, secretArn);
+    List<URI> addresses = parse(request.parameters().getOrDefault("VaultAddr", vaultAddr));
 
     SnapshotRole role = new SnapshotRole(admin, request.role());
     Set<Part> missing = role.findMissing();
-    boolean hasHeaders = false;
-    Optional<URI> unverifiedServer = Optional.empty();
-    if (secret.isEmpty()) {
-      missing.add(Part.SECRET);
-      LoginSecret.cas(vault);
-      target.tags();
+    Optional<ClusterSecret> stored = Optional.empty();
+    if (secretArn.isPresent()) {
+      stored = Optional.of(readUsableSecret(secretArn.get(), config, target, role, missing));
     } else {
-      Problems problems = new Problems();
-      ClusterSecret stored = readSecret(secret.get(), target, problems);
-      if (!problems.found().isEmpty()) {
-        throw unusableSecret(
-            config,
-            secret.get(),
-            "has no valid credentials. " + String.join(". ", problems.found()),
-            "Correct its value (docs/reference/secret.md).");
-      }
-      if (!(stored.login() instanceof Login.AppRole)) {
-        throw unusableSecret(
-            config,
-            secret.get(),
-            "uses an auth method other than AppRole, which setup doesn't manage",
-            "To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
-      }
-      if (missing.contains(Part.ROLE) || !role.accepts(stored.login())) {
-        throw unusableSecret(
-            config,
-            secret.get(),
-            "has no valid credentials for the AppRole '%s' on this cluster"
-                .formatted(request.role()),
-            "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
-      }
-      wanted.put(SamConfig.SECRET, secret.get());
-      hasHeaders = !stored.headers().isEmpty();
-      unverifiedServer = findUnverifiedServer(stored);
+      missing.add(Part.SECRET);
+      LoginSecret.requireRoomForCas(vault);
+      target.requireValidTags();
     }
+    boolean hasHeaders = stored.filter(secret -> !secret.headers().isEmpty()).isPresent();
+    Optional<URI> unverifiedServer =
+        stored.isPresent() ? findUnverifiedServer(stored.get()) : Optional.empty();
     role.requirePermissions(missing);
-    wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
 
     SetupPlan plan =
         new SetupPlan(
@@ -119,22 +83,80 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             config,
             target,
             missing,
-            secret,
-            wanted,
+            secretArn,
+            changed,
             addresses,
             keepsAddresses ? List.of() : findNodes(),
             config.isUsed() ? Map.of() : findShared(config, addresses),
-            wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty(),
+            changed.containsKey("SubnetIds") || !parameter(config, "SubnetIds").isEmpty(),
             hasHeaders,
             unverifiedServer);
-    // Detect problems with samconfig.toml before anything is created.
-    Path file = request.file().toRealPath();
-    if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
+    requireWritableConfig(plan);
+    return plan;
+  }
+
+  private static Map<String, String> changedParameters(
+      SetupRequest request, SamConfig config, String vaultAddr, Optional<String> secretArn)
+      throws InvalidInputException {
+    Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
+    wanted.put("VaultAddr", vaultAddr);
+    wanted.putAll(request.parameters());
+    if (!wanted.containsKey("AlarmEmail")
+        && parameter(config, "AlarmEmail").matches("|you@example\\.com")
+        && !config.isUsed()) {
+      if (parameter(config, "AlarmTopicArn").isEmpty()) {
+        throw new InvalidInputException(
+            "--email is missing. Setup requires an email address to alert when backups stop. Add --email ADDRESS.");
+      }
+      wanted.put("AlarmEmail", "\"\"");
+    }
+    secretArn.ifPresent(arn -> wanted.put(SamConfig.SECRET, arn));
+    wanted.entrySet().removeAll(config.parameters().entrySet());
+    return wanted;
+  }
+
+  private static String parameter(SamConfig config, String name) throws InvalidInputException {
+    return config.parameters().getOrDefault(name, "");
+  }
+
+  /** Reads the existing secret, and fails unless it has valid credentials for the role. */
+  private static ClusterSecret readUsableSecret(
+      String arn, SamConfig config, DeployTarget target, SnapshotRole role, Set<Part> missing)
+      throws IOException, InterruptedException {
+    Problems problems = new Problems();
+    ClusterSecret stored = readSecret(arn, target, problems);
+    if (!problems.found().isEmpty()) {
+      throw unusableSecret(
+          config,
+          arn,
+          "has no valid credentials. " + String.join(". ", problems.found()),
+          "Correct its value (docs/reference/secret.md).");
+    }
+    if (!(stored.login() instanceof Login.AppRole)) {
+      throw unusableSecret(
+          config,
+          arn,
+          "uses an auth method other than AppRole, which setup doesn't manage",
+          "To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
+    }
+    if (missing.contains(Part.ROLE) || !role.accepts(stored.login())) {
+      throw unusableSecret(
+          config,
+          arn,
+          "has no valid credentials for the AppRole '%s' on this cluster".formatted(role.name()),
+          "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
+    }
+    return stored;
+  }
+
+  /** Detects problems with samconfig.toml before anything is created. */
+  private static void requireWritableConfig(SetupPlan plan) throws IOException {
+    Path file = plan.request().file().toRealPath();
+    if (!edit(plan, plan.secretArn().orElse("arn")).text().equals(plan.config().text())
         && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
       throw new InvalidInputException(
           file + " can't be updated. Check the permissions of the file and its directory.");
     }
-    return plan;
   }
 
   /**
@@ -180,7 +202,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
 
   private static Optional<String> findSecret(SamConfig config, DeployTarget target)
       throws IOException {
-    String arn = config.parameters().getOrDefault(SamConfig.SECRET, "");
+    String arn = parameter(config, SamConfig.SECRET);
     Optional<String> named;
     try {
       named = config.isUsed() ? new LoginSecret(target.account(), arn).find() : Optional.empty();
@@ -226,7 +248,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
       throws InvalidInputException {
     Map<URI, String> shared = new TreeMap<>();
     for (SamConfig other : config.used()) {
-      parse(other.parameters().getOrDefault("VaultAddr", "")).stream()
+      parse(parameter(other, "VaultAddr")).stream()
           .filter(addresses::contains)
           .forEach(address -> shared.put(address, other.environment()));
     }
