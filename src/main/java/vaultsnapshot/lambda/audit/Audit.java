@@ -119,61 +119,11 @@ public final class Audit {
     AuditRecords.History history = records.read(now(), problems);
     previous = history.previous();
     previous.ifPresent(problems::markAsKnown);
-    checkObjects(folder);
-    checkBucket();
-    problems.check(COPY, () -> checkCopy(folder));
 
-    RetentionCheck retention =
-        new RetentionCheck(
-            catalog, folder, settings.retentionDays().orElseThrow(), previous, now(), problems);
-    List<Loss> losses = new ArrayList<>();
-    problems.check(
-        catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
-    retention.checkNewest();
-    retention.checkDecrease();
-    List<Candidate> snapshots =
-        new TagCheck(catalog, folder, now(), problems, log)
-            .run(candidates(folder.snapshots(), previous));
-    SpareKeyCheck spareKeys =
-        new SpareKeyCheck(
-            catalog.bucket(), previous.map(AuditRecord::spareKeys).orElse(List.of()), problems);
-    spareKeys.checkObjects(now());
     ReadBack readBack =
         new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
-    List<AuditedSnapshot> audited =
-        readBack.run(snapshots, previous.flatMap(AuditRecord::postponed));
-    audited.forEach(this::reportDefect);
-    if (readBack.keys().isEmpty() && readBack.postponedCount() > 0) {
-      problems.add(
-          ProblemCode.CHECK_FAILED,
-          "verification",
-          "The audit verified no snapshot, because its other checks used all its time. S3 may have been slow. Start another audit, or run: vault-snapshot verify");
-    }
-    Optional<SnapshotName> newest =
-        folder.snapshots().stream().map(ListedSnapshot::name).findFirst();
-    Optional<SealEntries> seal =
-        newest.flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
-    seal.ifPresent(spareKeys::checkFit);
-    List<String> unknownContent =
-        newest
-            .flatMap(readBack::unknownContent)
-            .or(() -> previous.map(AuditRecord::unknownContent))
-            .orElse(List.of());
-    reportUnknown(unknownContent);
-    AuditRecord record =
-        new AuditRecord(
-            now(),
-            audited,
-            losses,
-            problems.texts(),
-            problems.coded(),
-            spareKeys.known(),
-            seal,
-            unknownContent,
-            copy,
-            Optional.of(Version.NUMBER),
-            settings.retentionDays().map(RetentionDays::text),
-            readBack.postponed());
+    AuditRecord record = runChecks(folder, history, readBack);
+
     if (storeRecord && history.mayContinue()) {
       problems.check(records.prefix(), () -> records.store(record));
     }
@@ -184,6 +134,36 @@ public final class Audit {
         problems.newCount(),
         readBack.keys(),
         readBack.postponedCount());
+  }
+
+  /** Adds each check's findings to {@link #problems}, and returns the record for the next audit. */
+  private AuditRecord runChecks(
+      SnapshotListing folder, AuditRecords.History history, ReadBack readBack)
+      throws InterruptedException {
+    checkObjects(folder);
+    checkBucket();
+    problems.check(COPY, () -> checkCopy(folder));
+    List<Loss> losses = checkRetention(folder, history);
+    List<Candidate> snapshots = checkTags(folder);
+    SpareKeyCheck spareKeys = checkSpareKeys();
+    List<AuditedSnapshot> audited = verifySnapshots(snapshots, readBack);
+    // These two checks use what the verification has read from the newest snapshot.
+    Optional<SealEntries> seal = checkSeal(folder, readBack, spareKeys);
+    List<String> unknownContent = checkContent(folder, readBack);
+
+    return new AuditRecord(
+        now(),
+        audited,
+        losses,
+        problems.texts(),
+        problems.coded(),
+        spareKeys.known(),
+        seal,
+        unknownContent,
+        copy,
+        Optional.of(Version.NUMBER),
+        settings.retentionDays().map(RetentionDays::text),
+        readBack.postponed());
   }
 
   private void checkObjects(SnapshotListing folder) throws InterruptedException {
@@ -299,6 +279,61 @@ public final class Audit {
         .ifPresent(problem -> problems.add(ProblemCode.REPLICATION, COPY, facts, problem));
   }
 
+  private List<Loss> checkRetention(SnapshotListing folder, AuditRecords.History history)
+      throws InterruptedException {
+    RetentionCheck retention =
+        new RetentionCheck(
+            catalog, folder, settings.retentionDays().orElseThrow(), previous, now(), problems);
+    List<Loss> losses = new ArrayList<>();
+    problems.check(
+        catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
+    retention.checkNewest();
+    retention.checkDecrease();
+    return losses;
+  }
+
+  private List<Candidate> checkTags(SnapshotListing folder) throws InterruptedException {
+    return new TagCheck(catalog, folder, now(), problems, log)
+        .run(candidates(folder.snapshots(), previous));
+  }
+
+  private SpareKeyCheck checkSpareKeys() throws InterruptedException {
+    SpareKeyCheck spareKeys =
+        new SpareKeyCheck(
+            catalog.bucket(), previous.map(AuditRecord::spareKeys).orElse(List.of()), problems);
+    spareKeys.checkObjects(now());
+    return spareKeys;
+  }
+
+  private List<AuditedSnapshot> verifySnapshots(List<Candidate> snapshots, ReadBack readBack)
+      throws InterruptedException {
+    List<AuditedSnapshot> audited =
+        readBack.run(snapshots, previous.flatMap(AuditRecord::postponed));
+    audited.forEach(this::reportDefect);
+    if (readBack.keys().isEmpty() && readBack.postponedCount() > 0) {
+      problems.add(
+          ProblemCode.CHECK_FAILED,
+          "verification",
+          "The audit verified no snapshot, because its other checks used all its time. S3 may have been slow. Start another audit, or run: vault-snapshot verify");
+    }
+    return audited;
+  }
+
+  /**
+   * Checks that a spare key fits the newest seal that any audit has read, and returns that seal.
+   */
+  private Optional<SealEntries> checkSeal(
+      SnapshotListing folder, ReadBack readBack, SpareKeyCheck spareKeys) {
+    Optional<SealEntries> seal =
+        newest(folder).flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
+    seal.ifPresent(spareKeys::checkFit);
+    return seal;
+  }
+
+  private static Optional<SnapshotName> newest(SnapshotListing folder) {
+    return folder.snapshots().stream().map(ListedSnapshot::name).findFirst();
+  }
+
   /** Pairs each snapshot with its entry in the previous audit's record. */
   static List<Candidate> candidates(
       List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
@@ -330,11 +365,16 @@ public final class Audit {
   }
 
   /**
-   * Reports content of the newest snapshot that this version doesn't recognize. The problem's
-   * subject is the cluster's S3 prefix, because with the snapshot's S3 key as its subject, it would
-   * count as a new problem every day.
+   * Reports and returns the content of the newest snapshot that this version doesn't recognize. The
+   * problem's subject is the cluster's S3 prefix, because with the snapshot's S3 key as its
+   * subject, it would count as a new problem every day.
    */
-  private void reportUnknown(List<String> content) {
+  private List<String> checkContent(SnapshotListing folder, ReadBack readBack) {
+    List<String> content =
+        newest(folder)
+            .flatMap(readBack::unknownContent)
+            .or(() -> previous.map(AuditRecord::unknownContent))
+            .orElse(List.of());
     if (!content.isEmpty()) {
       problems.add(
           ProblemCode.UNKNOWN_CONTENT,
@@ -343,6 +383,7 @@ public final class Audit {
           "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
               .formatted(String.join(", ", content)));
     }
+    return content;
   }
 
   private Instant now() {
