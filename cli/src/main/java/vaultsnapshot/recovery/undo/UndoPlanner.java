@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -95,48 +96,55 @@ public final class UndoPlanner {
    *     delete them
    */
   public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
-    return planWithout(Map.of(), added, new IdIndexes(older, cluster::mounts));
+    IdIndexes ids = new IdIndexes(older, cluster::mounts);
+    Map<String, Skip> refusedById = new HashMap<>();
+    // Other writes can depend on a refused write, so merge again without it until none is refused.
+    // This ends, because a merge leaves out the refused items.
+    while (true) {
+      Merge merge = merger.merge(selection.refusing(refusedById.keySet()));
+      ApiRoute api = new ApiRoute(cluster.mounts(), merge.wanted());
+      List<PlannedWrite> writes = router().route(merge.wanted(), ids, api);
+      ReferenceCheck.Result references = checkReferences(writes, ids);
+      Map<String, Skip> refusals = findRefusals(writes, references);
+      if (refusals.isEmpty()) {
+        return assemble(writes, api, references, leftOut(refusedById.values(), merge, added));
+      }
+      refusals.forEach(refusedById::putIfAbsent);
+    }
   }
 
-  /**
-   * Plans the undo without the writes that were already refused, which are given by item ID. If
-   * more writes are refused, it merges again without those too, because other writes can depend on
-   * them.
-   */
-  private WritePlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
-      throws IOException, InterruptedException {
-    Merge merge = merger.merge(selection.refusing(refused.keySet()));
-    ApiRoute api = new ApiRoute(cluster.mounts(), merge.wanted());
-    UndoRouter router = new UndoRouter(older, cluster.mounts(), states, selection);
-    List<PlannedWrite> writes = router.route(merge.wanted(), ids, api);
-    ReferenceCheck.Result references = checkReferences(writes, ids);
-    Map<String, Skip> refusals = findRefusals(writes, references);
-    if (!refusals.isEmpty()) {
-      refusals.putAll(refused);
-      return planWithout(refusals, added, ids);
-    }
-    RoleWrites roles = replacePause(writes);
-    if (roles.isEmpty()
-        && writes.stream().anyMatch(write -> !write.inPause().isEmpty())
-        && cluster.takesAccessInPause(older.snapshot())) {
-      router.moveAccessIntoPause(writes);
-    }
-    PauseContent pause =
-        !roles.isEmpty()
-            ? PauseContent.NOTHING
-            : PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList());
-    List<Skip> skipped = new ArrayList<>(refused.values());
+  private UndoRouter router() {
+    return new UndoRouter(older, cluster.mounts(), states, selection);
+  }
+
+  private static List<Skip> leftOut(Collection<Skip> refused, Merge merge, List<FullPath> added) {
+    List<Skip> skipped = new ArrayList<>(refused);
     merge.leftovers().forEach(leftover -> skipped.add(leftover.asSkip()));
     added.forEach(path -> skipped.add(new Skip(path, Skip.Category.ADDED, Omission.ADDED.note())));
+    return skipped;
+  }
+
+  private WritePlan assemble(
+      List<PlannedWrite> routed, ApiRoute api, ReferenceCheck.Result references, List<Skip> leftOut)
+      throws IOException, InterruptedException {
+    RoleWrites roles = replacePause(routed);
+    boolean pauses =
+        roles.isEmpty() && routed.stream().anyMatch(write -> !write.inPause().isEmpty());
+    List<PlannedWrite> writes =
+        pauses && cluster.takesAccessInPause(older.snapshot())
+            ? router().withAccessInPause(routed)
+            : routed;
+    PauseContent pause =
+        roles.isEmpty()
+            ? PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList())
+            : PauseContent.NOTHING;
+
+    List<Skip> skipped = new ArrayList<>(leftOut);
     if (!writes.isEmpty()) {
       skipped.addAll(findObstacles(writes, pause));
     }
-    for (PlannedWrite write : writes) {
-      List<Note> dead = references.deadReferences().get(write.wanted().item().id());
-      if (dead != null) {
-        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, dead));
-      }
-    }
+    skipped.addAll(findDeadReferences(writes, references));
+
     Task<DataApi> activeNode = cluster.activeNode();
     return new WritePlan(
             steps(writes, pause, roles, api, activeNode),
@@ -289,6 +297,18 @@ public final class UndoPlanner {
         .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
 
     return ReferenceCheck.run(changes, ids, Optional.empty());
+  }
+
+  private static List<Skip> findDeadReferences(
+      List<PlannedWrite> writes, ReferenceCheck.Result references) {
+    List<Skip> skipped = new ArrayList<>();
+    for (PlannedWrite write : writes) {
+      List<Note> dead = references.deadReferences().get(write.wanted().item().id());
+      if (dead != null) {
+        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, dead));
+      }
+    }
+    return skipped;
   }
 
   /**

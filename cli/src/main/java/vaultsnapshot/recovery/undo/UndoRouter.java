@@ -125,11 +125,11 @@ record UndoRouter(
   }
 
   /**
-   * Changes the writes of ACL policies, entities and groups in this list so that they are made
-   * during the pause instead of through the API. This is for runs that pause anyway, because a
-   * pause applies all access changes atomically.
+   * Returns these writes, with those of ACL policies, entities and groups made during the pause
+   * instead of through the API. This is for runs that pause anyway, because a pause applies all
+   * access changes atomically.
    */
-  void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
+  List<PlannedWrite> withAccessInPause(List<PlannedWrite> writes) throws IOException {
     ItemRoute items = new ItemRoute(fresh, states);
     IdentityRecords records =
         new IdentityRecords(
@@ -140,17 +140,17 @@ record UndoRouter(
                 .map(PlannedWrite::wanted)
                 .toList(),
             true);
-    for (int i = 0; i < writes.size(); i++) {
-      PlannedWrite write = writes.get(i);
-      if (write.inPause().isEmpty() && write.wanted() instanceof Revert.Item item) {
-        writes.set(i, items.plan(item, true));
-      } else if (write.inPause().isEmpty()
-          && write.wanted() instanceof Revert.EntityOrGroup identity) {
-        writes.set(
-            i,
-            new PlannedWrite(
-                identity, write.difference(), records.inPause(identity), write.references()));
-      }
+    List<PlannedWrite> moved = new ArrayList<>();
+    for (PlannedWrite write : writes) {
+      moved.add(
+          switch (write.wanted()) {
+            case Revert.Item item when write.inPause().isEmpty() -> items.plan(item, true);
+            case Revert.EntityOrGroup identity when write.inPause().isEmpty() ->
+                new PlannedWrite(
+                    identity, write.difference(), records.inPause(identity), write.references());
+            default -> write;
+          });
     }
+    return moved;
   }
 }

@@ -84,8 +84,9 @@ final class UndoRoutingTest {
     List<PlannedWrite> writes = route(states);
     assertThat(writes).map(UndoRoutingTest::routeOf).containsExactly(alone);
 
-    router(states).moveAccessIntoPause(writes);
-    assertThat(writes).map(UndoRoutingTest::routeOf).containsExactly(besidePause);
+    assertThat(router(states).withAccessInPause(writes))
+        .map(UndoRoutingTest::routeOf)
+        .containsExactly(besidePause);
   }
 
   @Test
