@@ -73,10 +73,11 @@ public record RestoreImpact(
     Optional<TokenStatus> token =
         Optional.of(api.ownToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
     List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
-
+    SnapshotCredentials credentials =
+        new SnapshotCredentials(
+            data.snapshot(), comparison.source(), oldCluster, takenAt, expiring);
     Optional<Access> access =
-        checks.attempt(
-            () -> Access.of(comparison, replacement, oldCluster, data, token, takenAt, expiring));
+        checks.attempt(() -> Access.of(comparison, replacement, data, token, credentials));
     return new RestoreImpact(
         fitted.orElse(replacement),
         declared,

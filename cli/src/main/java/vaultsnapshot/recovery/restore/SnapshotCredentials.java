@@ -1,0 +1,90 @@
+package vaultsnapshot.recovery.restore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.restore.check.ClusterComparison.Source;
+import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
+import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+
+/**
+ * The tokens and auth methods of a snapshot that work once it is restored.
+ *
+ * @param snapshot the snapshot, if it is decrypted
+ * @param takenAt when the snapshot was taken, if known
+ * @param expiring the snapshot's tokens and leases that expire as soon as they are restored
+ */
+record SnapshotCredentials(
+    Optional<OpenSnapshot> snapshot,
+    Source source,
+    OldCluster oldCluster,
+    Optional<Instant> takenAt,
+    List<Lease> expiring) {
+
+  /**
+   * Returns whether a token of the target cluster is also valid in the snapshot, as far as is
+   * known.
+   */
+  boolean hasValid(TokenStatus token) throws IOException {
+    if (isCopy() || source == Source.OTHER_CLUSTER) {
+      return false;
+    }
+    // Vault doesn't store batch tokens, so they can be newer than the snapshot.
+    boolean isStoredLater =
+        !token.isBatch() && takenAt.filter(token.createdAt()::isAfter).isPresent();
+    return !isStoredLater && !isExpiring(token);
+  }
+
+  /** A lease has only its token's hash, so this compares the accessor in the token's record. */
+  private boolean isExpiring(TokenStatus token) throws IOException {
+    Set<String> keys =
+        expiring.stream()
+            .filter(lease -> lease.isToken() && token.path().equals(lease.path()))
+            .map(lease -> "sys/token/id/" + LeaseChanges.storedName(lease.id()))
+            .collect(Collectors.toSet());
+    return !keys.isEmpty()
+        && snapshot.orElseThrow().getAll(keys).values().stream()
+            .flatMap(record -> Json.object(new String(record, UTF_8)).stream())
+            .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
+  }
+
+  /**
+   * Lists the ways to log in, if the snapshot is decrypted. Only auth methods in the root namespace
+   * count, because only they can issue an administrator's token.
+   */
+  Optional<List<String>> listLogins() throws IOException {
+    if (snapshot.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> logins = new ArrayList<>();
+    for (Mount mount : snapshot.get().namespace("").mounts()) {
+      if (mount.isAuthMethod() && !mount.isBuiltIn()) {
+        logins.add("%s (%s)".formatted(mount.path(), mount.type()));
+      }
+    }
+    logins.sort(null);
+    int rootTokens = isCopy() ? 0 : RootTokens.in(snapshot.get()).size();
+    if (rootTokens > 0) {
+      logins.add(Amounts.count(rootTokens, "root token"));
+    }
+    return Optional.of(logins);
+  }
+
+  /** A copy gets none of the snapshot's tokens. */
+  private boolean isCopy() {
+    return oldCluster == OldCluster.RUNS;
+  }
+}
