@@ -42,14 +42,22 @@ final class IdentityDecisions {
   private final IdentityRemarks remarks;
   private final Findings findings;
   private final Outcome outcome;
-  private final Outcome kept;
+  private final Outcome withOverwrite;
+  private final Map<String, List<Revert.EntityOrGroup>> overwriteWrites;
+  private final Map<String, List<Leftover>> notesById;
+  private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
+
+  /** The writes of this run that no plan entry describes yet, by entity or group ID. */
+  private final Map<String, List<Revert.EntityOrGroup>> unlistedWrites;
+
+  private final Map<String, Set<String>> idsByEntry = new TreeMap<>();
 
   /**
    * Prepares the decisions for one namespace.
    *
    * @param outcome the merge whose writes this run applies
-   * @param kept a second merge, which shows what only {@code --overwrite} would write. With that
-   *     option, it is the same as the first merge
+   * @param withOverwrite a second merge, which shows what only {@code --overwrite} would write.
+   *     With that option, it is the same as the first merge
    */
   IdentityDecisions(
       RecoveryRequest request,
@@ -57,91 +65,93 @@ final class IdentityDecisions {
       IdentityRemarks remarks,
       Findings findings,
       Outcome outcome,
-      Outcome kept) {
+      Outcome withOverwrite) {
     this.request = request;
     this.mount = mount;
     this.remarks = remarks;
     this.findings = findings;
     this.outcome = outcome;
-    this.kept = kept;
+    this.withOverwrite = withOverwrite;
+    this.overwriteWrites = withOverwrite.merged().writesByOriginal();
+    this.notesById =
+        outcome.merged().merge().leftovers().stream()
+            .collect(Collectors.groupingBy(note -> note.item().id()));
+    this.cyclicSubgroups = findCyclicSubgroups();
+    this.unlistedWrites = outcome.merged().writesByOriginal();
   }
 
   /**
    * Adds a decision for each requested entity and group to the findings. Returns the IDs of the
-   * entities and groups that each decision covers, by the decision's key in the findings.
+   * entities and groups that each decision covers, by the decision's key in the findings. Call this
+   * only once, because it consumes the writes.
    *
    * @param wanted the requested entities and groups from the snapshot, by their paths including the
    *     namespace. A local alias's path maps to the alias's entity
    */
   Map<String, Set<String>> decide(Map<String, Identity> wanted) {
-    Map<String, List<Revert.EntityOrGroup>> writes = outcome.merged().writesByOriginal();
-    Map<String, List<Revert.EntityOrGroup>> keptWrites = kept.merged().writesByOriginal();
-    Map<String, List<Leftover>> notes =
-        outcome.merged().merge().leftovers().stream()
-            .collect(Collectors.groupingBy(note -> note.item().id()));
-    Map<FullPath, Set<FullPath>> cyclicSubgroups = findCyclicSubgroups();
-    Map<String, Set<String>> lines = new TreeMap<>();
-    wanted.forEach((path, original) -> {
-      boolean isNamed = request.selection().names(path);
-      Leftover conflict = kept.blocked().get(original.id());
-      String id = outcome.merged().idOf(original);
-      List<Revert.EntityOrGroup> own = writes.getOrDefault(id, List.of());
-      lines.put(path, idsOf(id, own));
-      boolean exists = outcome.before().get(id).isPresent();
-      Difference difference;
-      if (conflict != null && (own.isEmpty() || exists)) {
-        // Without --overwrite, selecting a path prefix only recovers missing items. So if the
-        // entity or group still exists or was recreated, report the conflict as a difference, not
-        // as a failure.
-        boolean mayStay =
-            !isNamed
-                && !request.overwrite()
-                && (exists || conflict.reason() == MergeSkipReason.CREATED_AGAIN);
-        difference = explain(conflict, mayStay ? State.LOSES_VALUE : State.FINAL);
-      } else if (!own.isEmpty()
-          && (request.overwrite() || !exists || !path.endsWith(original.path()))) {
-        writes.remove(id);
-        boolean replaces = request.overwrite() && (exists || outcome.replacesNamesakeOf(original));
-        difference = describe(original, own, outcome, replaces ? State.LOSES_VALUE : State.MISSING);
-      } else if (kept.merged().resultOf(original).isEmpty() && !path.endsWith(original.path())) {
-        difference = Difference.because(Problem.ENTITY_MISSING.note());
-      } else {
-        difference =
-            describe(
-                original,
-                keptWrites.getOrDefault(kept.merged().idOf(original), List.of()),
-                kept,
-                State.LOSES_VALUE);
-      }
-      difference = withNotes(withLostIds(difference, original), notes.getOrDefault(id, List.of()));
-      Set<FullPath> cyclic =
-          cyclicSubgroups.get(mount.resolve(outcome.before().get(id).orElse(original).path()));
-      if (cyclic != null) {
-        difference = difference.losing(List.of(Omission.CYCLIC_SUBGROUPS.about(cyclic)));
-      }
-      findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
-    });
-    // The remaining writes go to other entities and groups, such as a child group, which stores the
-    // link to its parent. Such a write gets its own plan entry only if it removes something: a
-    // group that only gains a member is named in that member's entry.
-    wanted.values().forEach(original -> keptWrites.remove(kept.merged().idOf(original)));
-    for (List<Revert.EntityOrGroup> others : (request.overwrite() ? writes : keptWrites).values()) {
-      Revert.EntityOrGroup write = others.getFirst();
+    wanted.forEach(this::decideRequested);
+    decideUnrequested(wanted);
+    return idsByEntry;
+  }
+
+  private void decideRequested(String path, Identity original) {
+    String id = outcome.merged().idOf(original);
+    List<Revert.EntityOrGroup> own = unlistedWrites.getOrDefault(id, List.of());
+    Optional<Identity> current = outcome.before().get(id);
+    boolean exists = current.isPresent();
+    boolean isNamed = request.selection().names(path);
+    boolean isLocalAlias = !path.endsWith(original.path());
+
+    Leftover conflict = withOverwrite.blocked().get(original.id());
+    boolean isWritten = !own.isEmpty() && (request.overwrite() || !exists || isLocalAlias);
+    Difference difference;
+    if (conflict != null && (own.isEmpty() || exists)) {
+      difference = describeConflict(conflict, isNamed, exists);
+    } else if (isWritten) {
+      boolean replaces = request.overwrite() && (exists || outcome.replacesNamesakeOf(original));
+      difference = describe(original, own, outcome, replaces ? State.LOSES_VALUE : State.MISSING);
+      unlistedWrites.remove(id);
+    } else if (isLocalAlias && withOverwrite.merged().resultOf(original).isEmpty()) {
+      difference = Difference.because(Problem.ENTITY_MISSING.note());
+    } else {
+      difference = describeWhatOverwriteWouldDo(original);
+    }
+
+    difference = withLostIds(difference, original);
+    difference = withNotes(difference, notesById.getOrDefault(id, List.of()));
+    difference = withCyclicSubgroups(difference, current.orElse(original));
+    findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
+    idsByEntry.put(path, idsOf(id, own));
+  }
+
+  private Difference describeWhatOverwriteWouldDo(Identity original) {
+    List<Revert.EntityOrGroup> writes =
+        overwriteWrites.getOrDefault(withOverwrite.merged().idOf(original), List.of());
+    return describe(original, writes, withOverwrite, State.LOSES_VALUE);
+  }
+
+  /**
+   * Adds decisions for the writes to other entities and groups, such as a child group, which stores
+   * the link to its parent. Such a write gets its own plan entry only if it removes something: a
+   * group that only gains a member is named in that member's entry.
+   */
+  private void decideUnrequested(Map<String, Identity> wanted) {
+    // Without --overwrite, these entries only report what that option would remove.
+    wanted
+        .values()
+        .forEach(original -> overwriteWrites.remove(withOverwrite.merged().idOf(original)));
+    for (List<Revert.EntityOrGroup> writes :
+        (request.overwrite() ? unlistedWrites : overwriteWrites).values()) {
+      Revert.EntityOrGroup write = writes.getFirst();
       if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
-        String path =
-            write.item().path().text()
-                + (wanted.containsKey(write.item().path().text()) ? Findings.TWIN : "");
+        String path = write.item().path().text();
+        String entry = wanted.containsKey(path) ? path + Findings.TWIN : path;
+        Difference difference = remarks.of(write).writing(List.of(write.currentPath()));
         findings.add(
-            path,
-            Decision.of(
-                remarks.of(write).writing(List.of(write.currentPath())),
-                false,
-                request.overwrite()),
-            referencesOf(others));
-        lines.put(path, idsOf(write.item().id(), others));
+            entry, Decision.of(difference, false, request.overwrite()), referencesOf(writes));
+        idsByEntry.put(entry, idsOf(write.item().id(), writes));
       }
     }
-    return lines;
   }
 
   private static Set<String> idsOf(String id, List<Revert.EntityOrGroup> writes) {
@@ -218,10 +228,10 @@ final class IdentityDecisions {
    * merge reports a cycle under the subgroup, which has no entry unless it was requested too.
    */
   private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
-    return Stream.of(outcome, kept)
+    return Stream.of(outcome, withOverwrite)
         .flatMap(each -> each.merged().merge().leftovers().stream())
         .filter(leftover -> leftover.reason() == MergeSkipReason.CYCLE)
-        .filter(cycle -> !kept.blocked().containsKey(cycle.item().id()))
+        .filter(cycle -> !withOverwrite.blocked().containsKey(cycle.item().id()))
         .collect(
             Collectors.groupingBy(
                 cycle -> cycle.asNote().path(0),
@@ -235,7 +245,7 @@ final class IdentityDecisions {
    */
   private Difference withLostIds(Difference difference, Identity original) {
     boolean byName = outcome.scope().trustsNames();
-    if (kept.merged().copies().containsKey(original.id())) {
+    if (withOverwrite.merged().copies().containsKey(original.id())) {
 
       Difference ofCopy =
           difference
@@ -292,7 +302,19 @@ final class IdentityDecisions {
     return difference.plus(State.LOSES_VALUE, copies).losing(lost).failing(problems);
   }
 
-  private Difference explain(Leftover conflict, State state) {
+  private Difference withCyclicSubgroups(Difference difference, Identity group) {
+    Set<FullPath> cyclic = cyclicSubgroups.get(mount.resolve(group.path()));
+    return cyclic == null
+        ? difference
+        : difference.losing(List.of(Omission.CYCLIC_SUBGROUPS.about(cyclic)));
+  }
+
+  private Difference describeConflict(Leftover conflict, boolean isNamed, boolean exists) {
+    // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
+    // group still exists or was recreated, report the conflict as a difference, not as a failure.
+    boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
+    boolean mayStay = !isNamed && !request.overwrite() && (exists || isRecreated);
+    State state = mayStay ? State.LOSES_VALUE : State.FINAL;
     Problem problem =
         switch (conflict.reason()) {
           case CREATED_AGAIN -> Problem.IDENTITY_RECREATED;
@@ -301,9 +323,7 @@ final class IdentityDecisions {
           default -> Problem.GROUP_CYCLE;
         };
     Difference difference = Difference.of(state, List.of(problem.about(conflict.asNote().paths())));
-    return conflict.reason() == MergeSkipReason.CREATED_AGAIN && request.overwrite()
-        ? difference.marked(Mark.NEW_ID)
-        : difference;
+    return isRecreated && request.overwrite() ? difference.marked(Mark.NEW_ID) : difference;
   }
 
   private ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
