@@ -22,6 +22,28 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : old.credentialsLostIn(later);
   }
 
+  /** Returns the names of the credentials that the incident removed, and that are still missing. */
+  List<String> stillLostIn(StoredItem old, StoredItem to, StoredItem now) {
+    return lostIn(old, now).stream().filter(lostIn(old, to)::contains).toList();
+  }
+
+  /** Returns whether reverting an edit also reverts the item's credentials. */
+  boolean revertsEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
+    boolean touchedAccount =
+        rulesOf(old).accounts().stream().anyMatch(account -> differ(account.others(), old, to));
+    return reverts(item, withoutDestroyedAdditions(old, to, now), now)
+        && (touchedAccount || !lostIn(old, to).isEmpty());
+  }
+
+  /** Destroying the secret IDs that a run revived is part of its revert, and not later work. */
+  private static StoredItem withoutDestroyedAdditions(
+      StoredItem old, StoredItem to, StoredItem now) {
+    Set<String> destroyed = new HashSet<>(to.secretIdKeys(_ -> true));
+    destroyed.removeAll(old.records().keySet());
+    destroyed.removeAll(now.records().keySet());
+    return to.withoutSecretIds(destroyed);
+  }
+
   /** Returns whether an item gets its old credentials instead of its current ones. */
   boolean reverts(ItemRef item, StoredItem to, StoredItem now) {
     return selection.wantsOldCredentials(item)

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -136,15 +137,6 @@ final class ItemMerge {
     return old.withoutSecretIds(lost);
   }
 
-  /** Destroying the secret IDs that a run revived is part of its revert, and not later work. */
-  private static StoredItem withoutDestroyedAdditions(
-      StoredItem old, StoredItem to, StoredItem now) {
-    Set<String> destroyed = new HashSet<>(to.secretIdKeys(_ -> true));
-    destroyed.removeAll(old.records().keySet());
-    destroyed.removeAll(now.records().keySet());
-    return to.withoutSecretIds(destroyed);
-  }
-
   private static Set<String> serialsIn(JsonObject revocationList) {
     return Json.objectOrEmpty(revocationList, "serials").keySet();
   }
@@ -187,6 +179,12 @@ final class ItemMerge {
             .toList());
   }
 
+  /**
+   * Merges an item that the incident has edited, unless it is gone, unknown or revoked.
+   *
+   * @param old the item before the incident
+   * @param to the item right after the incident
+   */
   private Merge revertEdit(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
     Optional<StoredItem> now = states.now.item(old.id());
     if (now.filter(old::isSameItemAs).isEmpty()) {
@@ -203,58 +201,60 @@ final class ItemMerge {
     if (CaRecords.isRevokedSince(old, to)) {
       return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
+    return mergeEdit(item, mount, old, to, now.get());
+  }
 
-    boolean touchedCredentials = !credentials.lostIn(old, to).isEmpty();
-    boolean touchedAccount =
-        rulesOf(old).accounts().stream()
-            .anyMatch(account ->
-                !rulesOf(old).differing(account.others(), old.fields(), to.fields()).isEmpty());
-    boolean oldCredentials =
-        credentials.reverts(item, withoutDestroyedAdditions(old, to, now.get()), now.get())
-            && (touchedCredentials || touchedAccount);
-    FieldMerge.Result result =
+  /**
+   * Merges an edited item's fields, refuses a result that would reopen access, and writes it with
+   * the old or the current credentials.
+   */
+  private Merge mergeEdit(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to, StoredItem now) {
+    boolean oldCredentials = credentials.revertsEdit(item, old, to, now);
+    FieldMerge.Result merged =
         old.source().isOfAuthMethod()
             ? FieldMerge.ofLogin(
-                rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials)
-            : FieldMerge.of(
-                rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials);
+                rulesOf(old), old.fields(), to.fields(), now.fields(), oldCredentials)
+            : FieldMerge.of(rulesOf(old), old.fields(), to.fields(), now.fields(), oldCredentials);
+
     if (old.source().isRevocationList()
-        && !serialsIn(result.fields()).containsAll(serialsIn(now.get().fields()))) {
+        && !serialsIn(merged.fields()).containsAll(serialsIn(now.fields()))) {
       return Merge.leaving(item, MergeSkipReason.LIFTS_REVOCATION);
     }
-    List<String> lost = new ArrayList<>(credentials.lostIn(old, now.get()));
-    lost.retainAll(credentials.lostIn(old, to));
-    if (states.mode.revertsRun() && mayGrantMore(mount, now.get().fields(), result.fields())) {
+    if (states.mode.revertsRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
       // The other settings stay too, because they say who may log in with these policies.
-      List<String> revived = now.get().secretIdsRevivedSince(old);
+      List<String> revived = now.secretIdsRevivedSince(old);
       if (!revived.isEmpty()) {
         return Merge.NOTHING.noting(item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revived);
       }
-      if (!oldCredentials && credentials.hasLoginOfRun(old, to, now.get())) {
+      if (!oldCredentials && credentials.hasLoginOfRun(old, to, now)) {
         return Merge.leaving(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
-    if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
+
+    Supplier<Revert> write =
+        () ->
+            new Revert.Item(
+                item,
+                mount,
+                Optional.of(now),
+                Optional.of(withFields(old, merged.fields())),
+                oldCredentials);
+    List<String> lost = credentials.stillLostIn(old, to, now);
+    if (!oldCredentials || lost.isEmpty()) {
+      List<String> written = Merge.apiNames(rulesOf(old).differing(merged.fields(), now.fields()));
+      List<String> unreverted = lost.stream().filter(name -> !written.contains(name)).toList();
+      return Merge.ofFields(item, merged, write)
+          .noting(item, credentials.reasonForKeeping(old), unreverted);
+    }
+    if (old.source().type().isKey()) {
       // Revert the whole key instead of merging its fields, because its current settings can refer
       // to versions that the old key lacks.
-      return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
+      return Merge.writing(new Revert.Item(item, mount, Optional.of(now), Optional.of(old), true));
     }
-    List<String> kept = new ArrayList<>(lost);
-    kept.removeAll(Merge.apiNames(rulesOf(old).differing(result.fields(), now.get().fields())));
     // Secret IDs have storage records of their own, so recovering them needs a write even if none
     // of the role's fields changes.
-    FieldMerge.Result ofAllRecords = oldCredentials && !lost.isEmpty() ? result.writing() : result;
-    return Merge.ofFields(
-            item,
-            ofAllRecords,
-            () ->
-                new Revert.Item(
-                    item,
-                    mount,
-                    now,
-                    Optional.of(withFields(old, result.fields())),
-                    oldCredentials))
-        .noting(item, credentials.reasonForKeeping(old), oldCredentials ? List.of() : kept);
+    return Merge.ofFields(item, merged.writing(), write);
   }
 
   /** Returns whether a login gains a policy, or loses one that denies something. */
