@@ -124,7 +124,7 @@ final class ReleasedPlansIT {
    * The plans in {@code access} were saved on a Vault cluster, because OpenBao has no GitHub auth
    * method. Each name ends with the version that saved the plan. They recreate a role with
    * bindings, a GitHub team, a disabled entity and a group with a subgroup, and move a group alias
-   * back.
+   * back. They also update one RADIUS configuration, and create another.
    */
   @Nested
   @Tag("vault")
@@ -144,7 +144,7 @@ final class ReleasedPlansIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"undo-0.3", "undo-0.4", "undo-0.13"})
+    @ValueSource(strings = {"undo-0.3", "undo-0.4", "undo-0.13", "undo-0.14", "recover-0.14"})
     void planMayLackWhatItsVersionDidNotShow(String name) throws IOException {
       JsonObject plan = read("access/" + name);
 
@@ -154,7 +154,9 @@ final class ReleasedPlansIT {
     @ParameterizedTest
     @CsvSource({
       "undo-0.4, identity/entity/name/disabled, notes",
-      "undo-0.13, auth/approle/role/bound, fields"
+      "undo-0.13, auth/approle/role/bound, fields",
+      "undo-0.14, auth/github/map/teams/ops, fields",
+      "undo-0.14, auth/radius/config, fields"
     })
     void planMustKeepWhatItsVersionShowed(String name, String path, String list)
         throws IOException {
@@ -162,6 +164,21 @@ final class ReleasedPlansIT {
       new JsonPlan(plan).change(path).getAsJsonArray(list).remove(0);
 
       assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
+    }
+
+    @Test
+    void planThatHidesRadiusPoliciesStillWritesThem() throws IOException {
+      BaoApi root = cluster.admin().withToken(clusterKeys.rootToken());
+      try {
+        apply(cluster, clusterKeys, read("access/recover-0.14"), "--confirm=127.0.0.1", 0);
+
+        for (String path : List.of("auth/radius/config", "auth/unset/config")) {
+          assertThat(Json.texts(root.get(path).data(), "unregistered_user_policies"))
+              .containsExactly("admin");
+        }
+      } finally {
+        cluster.restore(FIXTURES.resolve("access/after.snap").toString(), root);
+      }
     }
 
     @Test
