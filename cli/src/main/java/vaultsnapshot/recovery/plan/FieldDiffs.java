@@ -34,6 +34,7 @@ public final class FieldDiffs {
           String.join(
               "|",
               "(token_|allowed_|disallowed_)?policies(_glob)?",
+              AuthKind.RADIUS_POLICIES,
               "(token_|secret_id_)?bound_(cidrs|claims|claims_type|audiences|subject|issuer)",
               "bound_service_account_(names|namespaces|namespace_selector)",
               "allowed_(domains|users|roles|extensions|common_names|entity_aliases|uri_sans|other_sans)",
@@ -72,6 +73,7 @@ public final class FieldDiffs {
             field instanceof FieldDiff.Document
                 || POLICIES.matcher(field.name()).matches()
                 || isMappedPolicies(field)
+                || isRadiusPolicies(field)
                 || isBinding(field))
         .toList();
   }
@@ -82,6 +84,14 @@ public final class FieldDiffs {
    */
   public static boolean isMappedPolicies(FieldDiff field) {
     return field instanceof FieldDiff.Value && field.name().equals(AuthKind.GITHUB_POLICIES);
+  }
+
+  /**
+   * Returns whether a field shows the policies of RADIUS's unregistered users. A KV secret's key
+   * with this name is sensitive.
+   */
+  public static boolean isRadiusPolicies(FieldDiff field) {
+    return !(field instanceof FieldDiff.Sensitive) && field.name().equals(AuthKind.RADIUS_POLICIES);
   }
 
   /** Returns whether a field limits who may log in with a role, or what the role may issue. */

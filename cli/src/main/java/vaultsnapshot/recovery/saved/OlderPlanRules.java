@@ -70,10 +70,15 @@ record OlderPlanRules(ApprovedPlan saved, PlanMacs macs, boolean isUndo) {
     };
   }
 
-  /** These fields of a recreated item come from the snapshot, which the MAC key depends on. */
-  boolean mayOmit(PlannedChange fresh, FieldDiff field) {
+  /** The values that these fields get come from the snapshot, which the MAC key depends on. */
+  boolean mayOmit(PlannedChange listed, PlannedChange fresh, FieldDiff field) {
     if (FieldDiffs.isBinding(field)) {
       return fresh.action() != Action.UPDATE && predatesBindings();
+    }
+    if (FieldDiffs.isRadiusPolicies(field)) {
+      // Older files name the field in an update, but without its values.
+      return hasPlainMac(fresh)
+          && (fresh.action() == Action.CREATE || listed.changes(field.name()));
     }
     return FieldDiffs.isMappedPolicies(field)
         && fresh.action() == Action.CREATE

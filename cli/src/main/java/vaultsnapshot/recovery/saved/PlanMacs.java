@@ -62,7 +62,8 @@ public final class PlanMacs {
   public String ofChange(PlannedChange change) {
     // This MAC marks a file that lists the policies, so nobody can remove them and pass the file
     // off as an older one.
-    if (recreatesMapping(change)) {
+    if (recreatesMapping(change)
+        || change.fields().stream().anyMatch(FieldDiffs::isRadiusPolicies)) {
       return ofChange(change, "policies");
     }
     return change

@@ -130,7 +130,7 @@ final class ReviewedFacts {
     Map<String, List<FieldDiff>> byName =
         listed.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
     return fresh.fields().stream()
-        .filter(field -> !older.mayOmit(fresh, field))
+        .filter(field -> !older.mayOmit(listed, fresh, field))
         .allMatch(field ->
             byName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(seen -> includes(seen, field)));

@@ -16,11 +16,14 @@ public enum AuthKind {
   TOKEN("token ns_token", "roles/", "", "", "allowed_policies"),
   LDAP_OR_OKTA("ldap okta", "", "users/ groups/", "config", ""),
   KERBEROS("kerberos", "", "groups/", "config/ldap", ""),
-  RADIUS("radius", "", "users/", "config", "unregistered_user_policies"),
+  RADIUS("radius", "", "users/", "config", AuthKind.RADIUS_POLICIES),
   GITHUB("github", "", "map/teams/ map/users/", "config", AuthKind.GITHUB_POLICIES);
 
   /** The field in which a GitHub team or user has its policies, separated by commas. */
   public static final String GITHUB_POLICIES = "value";
+
+  /** The field of RADIUS's configuration with the policies of users who have no entry in Vault. */
+  public static final String RADIUS_POLICIES = "unregistered_user_policies";
 
   /** The policy fields that most methods have. Older records spell one with a capital letter. */
   private static final String COMMON_FIELDS = "token_policies policies Policies";

@@ -168,6 +168,31 @@ final class SavedPlanCheckTest {
     assertThat(current.cover(bare, fresh)).isFalse();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CREATE", "UPDATE"})
+  void onlyOlderFilesMayHideRadiusPolicies(Action action) throws Exception {
+    String name = "unregistered_user_policies";
+    PlannedChange bare = change(action, "config", 0);
+    PlannedChange hidden =
+        change(action, "config", 0, new FieldDiff.Sensitive(name, FieldDiff.Edit.ADD));
+    PlannedChange fresh =
+        change(action, "config", 0, new FieldDiff.Members(name, List.of(), List.of("admin")));
+
+    assertThat(covers(hidden, fresh)).isTrue();
+    assertThat(covers(bare, fresh)).isEqualTo(action == Action.CREATE);
+    assertThat(reviewing(fresh).cover(fresh, fresh)).isTrue();
+    assertThat(reviewing(fresh).cover(hidden, fresh)).isFalse();
+    assertThat(reviewing(fresh).cover(bare, fresh)).isFalse();
+  }
+
+  @Test
+  void secretWithAKeyNamedLikeRadiusPoliciesKeepsItsMac() {
+    FieldDiff key = new FieldDiff.Sensitive("unregistered_user_policies", FieldDiff.Edit.ADD);
+
+    assertThat(MACS.ofChange(change(Action.UPDATE, "a", 1, key)))
+        .isEqualTo(MACS.ofChange(update("a")));
+  }
+
   @Test
   void stateActionAndAccessMustMatch() throws Exception {
     assertThat(covers(update("a"), update("a"))).isTrue();

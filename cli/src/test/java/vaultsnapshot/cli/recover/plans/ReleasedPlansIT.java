@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.Repository;
@@ -179,6 +180,38 @@ final class ReleasedPlansIT {
       } finally {
         cluster.restore(FIXTURES.resolve("access/after.snap").toString(), root);
       }
+    }
+
+    private static JsonObject saveUndo() throws IOException {
+      Path file = cluster.file("new.json");
+      TestCommandLine cli = cluster.withToken(clusterKeys.rootToken());
+      String snapshot = FIXTURES.resolve("access/before.snap").toString();
+      int exitCode = cli.run(clusterKeys.unsealKeys(), "undo", snapshot, "--out=" + file);
+      assertThat(exitCode).as(cli.err()).isZero();
+      return Json.object(Files.readString(file)).orElseThrow();
+    }
+
+    @Test
+    void newPlanShowsRadiusPolicies() throws IOException {
+      JsonPlan plan = dryRun(saveUndo(), 0);
+
+      assertThat(plan.fields("auth/radius/config"))
+          .containsExactly(
+              new FieldDiff.Members(
+                  "unregistered_user_policies", List.of("guest"), List.of("admin")));
+      assertThat(plan.fields("auth/unset/config"))
+          .containsExactly(
+              new FieldDiff.Members("unregistered_user_policies", List.of(), List.of("admin")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auth/radius/config", "auth/unset/config"})
+    void newPlanIsRefusedIfItHidesRadiusPoliciesLikeAnOlderOne(String path) throws IOException {
+      JsonObject plan = saveUndo();
+      JsonObject older = new JsonPlan(read("access/undo-0.14")).change(path);
+      new JsonPlan(plan).change(path).add("fields", older.get("fields"));
+
+      assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
     }
 
     @Test
