@@ -24,11 +24,7 @@ final class PolicyFormatter {
    * @param line the rule, reformatted as a single line
    * @param source the rule's text in the original policy
    */
-  record Rule(String line, String source) {
-    boolean isComment() {
-      return line.startsWith("#") || line.startsWith("/");
-    }
-  }
+  record Rule(String line, String source) {}
 
   private final List<Rule> rules = new ArrayList<>();
   private final StringBuilder line = new StringBuilder();
