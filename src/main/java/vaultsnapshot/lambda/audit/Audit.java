@@ -175,7 +175,8 @@ public final class Audit {
           "The bucket contains no snapshot of this cluster. Run 'vault-snapshot check' and fix the problems that it reports.");
     }
     DueSnapshots due = new DueSnapshots(catalog, folder, settings.retentionDays().orElseThrow());
-    for (Candidate snapshot : candidates(snapshots, previous)) {
+    List<Candidate> candidates = candidates(snapshots, previous);
+    for (Candidate snapshot : candidates) {
       checkReceipt(snapshot, due);
     }
     for (ListedSnapshot listed : folder.misdated()) {
@@ -198,7 +199,7 @@ public final class Audit {
                     .formatted(storageClass)));
     Consumer<String> report =
         problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
-    RecentKeyCheck keys = new RecentKeyCheck(catalog, snapshots, problems);
+    RecentKeyCheck keys = new RecentKeyCheck(catalog, candidates, problems);
     problems.check(
         catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem(keys).ifPresent(report));
     problems.check("incomplete uploads", this::checkUploads);

@@ -2,12 +2,12 @@ package vaultsnapshot.lambda.audit;
 
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SharedFolder;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.lambda.audit.ReadBack.Candidate;
 
 /**
  * Tests the KMS keys of the recent snapshots, by asking for their checksums in {@link
@@ -15,11 +15,11 @@ import vaultsnapshot.core.s3.BucketObject;
  */
 final class RecentKeyCheck implements SharedFolder.Lookup {
   private final SnapshotCatalog catalog;
-  private final List<ListedSnapshot> snapshots;
+  private final List<Candidate> snapshots;
   private final ProblemList problems;
   private boolean hasReported;
 
-  RecentKeyCheck(SnapshotCatalog catalog, List<ListedSnapshot> snapshots, ProblemList problems) {
+  RecentKeyCheck(SnapshotCatalog catalog, List<Candidate> snapshots, ProblemList problems) {
     this.catalog = catalog;
     this.snapshots = snapshots;
     this.problems = problems;
@@ -50,7 +50,12 @@ final class RecentKeyCheck implements SharedFolder.Lookup {
     }
   }
 
+  /** A snapshot with a known defect already has a problem of its own. */
   private boolean isTestedByReadBack(SnapshotName name) {
-    return name.equals(snapshots.getFirst().name()) || name.equals(snapshots.getLast().name());
+    return name.equals(snapshots.getFirst().listed().name())
+        || name.equals(snapshots.getLast().listed().name())
+        || snapshots.stream()
+            .anyMatch(
+                each -> each.audited().defect().isPresent() && each.listed().name().equals(name));
   }
 }

@@ -644,6 +644,9 @@ final class AuditTest {
   void retiredKeyOfTheNewestSnapshotIsReportedOnce() throws Exception {
     bucket.withoutKey("prod/" + NEWEST + ".*", "KMS.KMSInvalidStateException");
     assertThat(audit().problems()).extracting(Problem::subject).containsExactly(snapshot(NEWEST));
+
+    snapshots.add(NOW.plus(Duration.ofHours(2)));
+    assertThat(audit(NOW.plus(Duration.ofHours(3))).newProblems()).isZero();
   }
 
   @Test
