@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -213,6 +214,14 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         .forEach(path ->
             needed.put(path, List.of("read", PauseLimits.isAdded(path) ? "delete" : "update")));
     return needed;
+  }
+
+  /** Returns the names of the parameters that the writes at a pause's end can send. */
+  public static Set<String> parametersToEnd(RateLimits own) {
+    Set<String> names = new HashSet<>(own.config().keySet());
+    own.limits().values().forEach(limit -> names.addAll(limit.keySet()));
+    names.addAll(List.of(EXEMPT_PATHS, HEADERS));
+    return names;
   }
 
   /** Begins the pause. Call {@link #end} even if this fails. */

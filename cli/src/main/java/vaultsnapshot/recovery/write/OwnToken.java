@@ -146,13 +146,14 @@ public final class OwnToken {
   }
 
   private boolean restrictsTheEnd(PolicyText gained, TokenRules before, TokenRules after) {
+    Set<String> sent = ClientPause.parametersToEnd(limits);
     for (Map.Entry<String, List<String>> needed : ClientPause.neededToEnd(limits).entrySet()) {
       String path = needed.getKey();
       for (String capability : needed.getValue()) {
         // A pause does without the optional quotas that the token can't write anyway.
         if (after.isDeniedBy(gained, capability, path)
             || (before.allows(capability, path)
-                && after.isRestrictedBy(gained, capability, path))) {
+                && after.isRestrictedBy(gained, capability, path, sent))) {
           return true;
         }
       }

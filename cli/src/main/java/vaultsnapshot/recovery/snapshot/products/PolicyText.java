@@ -1,11 +1,15 @@
 package vaultsnapshot.recovery.snapshot.products;
 
 import com.google.gson.JsonObject;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -43,7 +47,10 @@ public record PolicyText(String rules) {
 
   private static final Pattern CONDITION =
       Pattern.compile(
-          "(?i)\\b((allowed|denied|required)_parameters|(min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
+          "(?i)\\b(required_parameters|(min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
+
+  /** Matches a parameter's name in a block such as {@code denied_parameters}. */
+  private static final Pattern PARAMETER_NAME = Pattern.compile("([\\w*-]++)\"?\\s*[=:]");
 
   private static final Pattern DENIES = capability("deny", "deny");
 
@@ -67,9 +74,28 @@ public record PolicyText(String rules) {
     return DENIES.matcher(rules).find();
   }
 
-  /** Returns whether any rule can refuse a request although it has the request's capability. */
-  boolean hasConditions() {
-    return CONDITION.matcher(rules).find();
+  /**
+   * Returns whether this rule can refuse a request although it has the request's capability.
+   *
+   * @param sent the names of the parameters that the request may send
+   */
+  boolean hasConditionsFor(Set<String> sent) {
+    Set<String> denied = parametersIn("denied_parameters");
+    Set<String> allowed = parametersIn("allowed_parameters");
+    boolean deniesOne = denied.contains("*") || !Collections.disjoint(denied, sent);
+    boolean allowsAll =
+        allowed.isEmpty() || (allowed.contains("*") && Collections.disjoint(allowed, sent));
+    return deniesOne || !allowsAll || CONDITION.matcher(rules).find();
+  }
+
+  /** The server ignores the case of both the block's and the parameters' names. */
+  private Set<String> parametersIn(String block) {
+    return Pattern.compile(start(block) + "((?:" + STRING + "|[^}\"])*+)")
+        .matcher(rules.toLowerCase(Locale.ROOT))
+        .results()
+        .flatMap(content -> PARAMETER_NAME.matcher(content.group(1)).results())
+        .map(name -> name.group(1))
+        .collect(Collectors.toSet());
   }
 
   /** Returns whether any rule has {@code read}, {@code list}, {@code update} or {@code delete}. */

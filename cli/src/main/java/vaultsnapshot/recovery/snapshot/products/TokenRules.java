@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.snapshot.products;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules of all policies of one token. The server applies only the most specific path to a
@@ -33,12 +34,15 @@ public final class TokenRules {
   /**
    * Returns whether a rule of this policy decides a request, and the request then lacks its
    * capability or must meet conditions.
+   *
+   * @param sent the names of the parameters that the request may send
    */
-  public boolean isRestrictedBy(PolicyText policy, String capability, String path) {
+  public boolean isRestrictedBy(
+      PolicyText policy, String capability, String path, Set<String> sent) {
     Optional<String> deciding = decidingPath(capability, path);
     return PathRule.allIn(policy).stream()
         .filter(rule -> deciding.equals(Optional.of(rule.path())))
-        .anyMatch(rule -> rule.body().hasConditions() || !allows(capability, path));
+        .anyMatch(rule -> rule.body().hasConditionsFor(sent) || !allows(capability, path));
   }
 
   /** Returns whether the most specific rules for a request have its capability. */

@@ -123,16 +123,33 @@ final class PolicyRulesIT {
         .isEqualTo(isDanger ? List.of(Problem.TOKEN_GAINS_DENIAL.note("auditor")) : List.of());
   }
 
-  @Test
-  void recreatedGrantIsADangerIfItRestrictsTheParametersOfQuotas() {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cara | denied_parameters = { 'Rate_Limit_Exempt_Paths' = [] } | true",
+        "carl | denied_parameters = { '*' = [] } | true",
+        "cato | allowed_parameters = { 'ttl' = [] } | true",
+        "cleo | denied_parameters = { 'no_default_policy' = [] } | false",
+        "cora | allowed_parameters = { '*' = [] } | false"
+      })
+  void recreatedGrantIsADangerIfItRestrictsTheParametersOfQuotas(
+      String user, String condition, boolean isDanger) {
     policy(
         "capped",
-        "path \"sys/quotas/config\" { capabilities = [\"read\", \"update\"]\n denied_parameters = { \"rate_limit_exempt_paths\" = [] } }");
-    String token = logIn("cara", "manual,capped");
+        "path 'sys/quotas/config' { capabilities = ['read', 'update']\n %s }"
+            .formatted(condition)
+            .replace('\'', '"'));
+    String token = logIn(user, "manual,capped");
     String from = beforeDeletingAUser();
     vault.delete(POLICIES + "capped");
 
-    assertThat(dangers(token, from)).contains(Problem.TOKEN_GAINS_DENIAL.note("capped"));
+    if (isDanger) {
+      assertThat(dangers(token, from)).contains(Problem.TOKEN_GAINS_DENIAL.note("capped"));
+    } else {
+      assertThat(vault.undo(vault.withToken(token), from).assertExitCode(0).output())
+          .contains("has ended");
+    }
   }
 
   @Test
