@@ -95,11 +95,10 @@ public final class ExternalHistory implements SnapshotHistory {
     return new BucketFolder(store.s3(), store.settings(), Deadlines::lookUp);
   }
 
-  /** Starts with the last names, which usually have the latest dates. */
   private static void warnOfUnreachable(CommandContext context, List<String> names) {
     context.warnOnce(
         "Warning: Skipped these broken links or unreachable files, which may hide newer snapshots: %s. Check that their volumes are mounted and readable."
-            .formatted(Printable.line(Problems.firstOf(names.reversed(), ", "))));
+            .formatted(Printable.line(Problems.firstOf(names, ", "))));
   }
 
   private static Timeline.Progress progress(CommandContext context) {

@@ -11,8 +11,11 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,7 +29,8 @@ import vaultsnapshot.recovery.foreign.FileStart;
  * A history in a directory.
  *
  * @param onUnreachable receives the relative names that a listing left out because they lead
- *     nowhere, such as links to an unmounted volume. Any of them may be a snapshot or a subfolder
+ *     nowhere, such as links to an unmounted volume. Any of them may be a snapshot or a subfolder.
+ *     The newest link comes first
  */
 public record LocalFolder(Path directory, InstantSource clock, Consumer<List<String>> onUnreachable)
     implements SnapshotFolder {
@@ -49,7 +53,10 @@ public record LocalFolder(Path directory, InstantSource clock, Consumer<List<Str
     List<String> unreachable = new ArrayList<>();
     list(directory, subfolders, new HashSet<>(), names, unreachable);
     if (!unreachable.isEmpty()) {
-      onUnreachable.accept(unreachable);
+      Map<String, Long> times = new HashMap<>();
+      unreachable.forEach(name -> times.put(name, linkTime(name)));
+      unreachable.sort(Comparator.comparing(times::get));
+      onUnreachable.accept(unreachable.reversed());
     }
     return names;
   }
@@ -96,6 +103,15 @@ public record LocalFolder(Path directory, InstantSource clock, Consumer<List<Str
       } else if (isUnreachable(path)) {
         unreachable.add(name);
       }
+    }
+  }
+
+  private long linkTime(String name) {
+    try {
+      return Files.getLastModifiedTime(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)
+          .toMillis();
+    } catch (IOException unknown) {
+      return 0;
     }
   }
 

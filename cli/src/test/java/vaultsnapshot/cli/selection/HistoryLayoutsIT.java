@@ -10,7 +10,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -114,6 +118,21 @@ final class HistoryLayoutsIT extends HistoryFixture {
           .contains("Warning", name);
     }
     assertThat(selectStrictly("2027/prod-1.snap")).contains("broken link");
+  }
+
+  @Test
+  void newestOfManyBrokenLinksIsNamed() throws Exception {
+    storage = Storage.DIRECTORY;
+    store("old.snap", 2, 10);
+    for (int age = 0; age < 30; age++) {
+      Path link =
+          Files.createSymbolicLink(
+              Path.of(history(), "age-%02d.snap".formatted(age)), folder.resolve("unmounted"));
+      Files.getFileAttributeView(link, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+          .setTimes(FileTime.from(Instant.now().minus(Duration.ofDays(age))), null, null);
+    }
+
+    assertThat(selectStrictly("old.snap")).contains("age-00.snap");
   }
 
   @Test
