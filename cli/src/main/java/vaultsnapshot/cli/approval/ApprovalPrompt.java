@@ -296,7 +296,7 @@ public final class ApprovalPrompt {
 
   private Choice excludeOutside(Set<FullPath> outside) {
     String refusal =
-        "Type o alone to exclude all writes outside your times, or e followed by the paths to exclude.";
+        "The plan is unchanged, because o takes no paths. Type o alone to exclude all writes outside your times, or e PATH to exclude paths.";
     return choice(
             "exclude [o]utside your times",
             "o|outside",

@@ -88,7 +88,7 @@ public final class StageTexts {
   /** Never suggests writing the quota configuration, from which {@code end-pause} reads. */
   private static String stuck(List<String> paths, String program) {
     String advice =
-        "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, because it holds your original settings. Log in as an administrator and run: %s"
+        "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
             .formatted(Printable.line(String.join(", ", paths)), RateLimits.CONFIG, END);
     String deletions =
         paths.stream()
@@ -99,7 +99,7 @@ public final class StageTexts {
     return deletions.isEmpty()
         ? advice
         : advice
-            + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate those that were yours:"
+            + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate your own quotas with their original rates:"
             + deletions;
   }
 

@@ -36,7 +36,7 @@ public final class WarningTexts {
                   .formatted(snapshot, server));
       case TargetWarning.MixedVersions(List<ServerVersion> versions) ->
           Printable.line(
-              "The nodes run different versions %s, so restarting the active node can let another version take over and change the data."
+              "The nodes run different versions %s, so a restart can make an upgraded node active. After it has migrated the data, a rollback needs a snapshot."
                   .formatted(
                       versions.stream()
                           .map(ServerVersion::toString)
@@ -102,7 +102,7 @@ public final class WarningTexts {
       case TargetWarning.NewerSnapshot _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
       case TargetWarning.MixedVersions _ ->
-          "Finish or roll back the upgrade first: see docs/outage/upgrade-failed.md";
+          "First put all nodes on the version that you want to keep. To roll back, see docs/outage/upgrade-failed.md";
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
           "Check for a newer release of vault-snapshot. If there is none, try this command on a test cluster first. To copy your data to one, use 'restore --copy' (docs/reference/versions.md).";
       case TargetWarning.LargeMountTable table ->

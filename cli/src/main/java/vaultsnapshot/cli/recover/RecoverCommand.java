@@ -84,7 +84,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--old-credentials",
       description =
-          "Also revert the passwords and keys of users, roles, connections and engines at PATH, which are kept by default. KV fields don't need this. Requires --overwrite. Can permanently delete a transit key.")
+          "Also revert the passwords and keys of users, roles, connections and engines at PATH, which are kept by default. A password in a KV secret is reverted even without this. Requires --overwrite. Can permanently delete a transit key.")
   private boolean oldCredentials;
 
   @Option(

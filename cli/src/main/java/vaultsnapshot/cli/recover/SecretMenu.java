@@ -140,7 +140,7 @@ final class SecretMenu {
 
   private Choice missingFields() {
     String refusal =
-        "Type m alone to recover all missing fields, or f followed by the names of those that you want.";
+        "The plan is unchanged, because m takes no field names. Type m alone to recover all missing fields, or f NAME to choose fields.";
     return choice(
             "[m]issing fields only", "m|missing", _ -> answerFor(fieldPicker().allMissing(), true))
         .withoutArgument(() -> execution.context().warn(refusal));

@@ -124,7 +124,7 @@ public final class UndoCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = SecretPath.class,
       description =
-          "Also revert the passwords and keys of users, roles, connections and engines at this path, which are kept by default. KV fields don't need this. Repeatable.")
+          "Also revert the passwords and keys of users, roles, connections and engines at this path, which are kept by default. A password in a KV secret is reverted even without this. Repeatable.")
   private List<String> oldCredentials = List.of();
 
   @Option(

@@ -203,7 +203,7 @@ final class ProblemTexts {
           "Your own token would lose the policy %s, which it has through a group."
               .formatted(note.values());
       case TOKEN_GAINS_DENIAL ->
-          "Your own token would gain the policy %s, which takes away some of its permissions."
+          "Your own token would gain the policy %s, which could deny requests that this run needs."
               .formatted(note.values());
       case TOKEN_LOCKED_OUT ->
           "Reverting %s would leave your own token with no policy but 'default', and other changes can only be written after it."

@@ -136,7 +136,7 @@ final class AdviceIT {
   void outsideChoiceTakesNoPaths() {
     String times = "undo %s %s".formatted(cluster.time(2), cluster.time(1));
     assertThat(run(3, times + " --path auth/ --path secret/colleague", "o auth/", "q"))
-        .contains("Type o alone");
+        .contains("The plan is unchanged");
   }
 
   @Test

@@ -193,7 +193,8 @@ final class FieldsAndVersionsIT {
 
   @Test
   void missingFieldsChoiceTakesNoNames() {
-    assertThat(recover(0, "dropped16" + BEFORE, "m host", "f host", "y")).contains("Type m alone");
+    assertThat(recover(0, "dropped16" + BEFORE, "m host", "f host", "y"))
+        .contains("The plan is unchanged");
     recover(0, "dropped17" + BEFORE, "missing fields only", "y");
 
     assertReads("dropped16", "{'host':'VALUE-h','password':'VALUE-new'}");

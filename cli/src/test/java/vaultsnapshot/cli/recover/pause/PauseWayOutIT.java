@@ -180,7 +180,7 @@ final class PauseWayOutIT {
     endPause().assertExitCode(0);
     assertThat(exitCode).as(cli::err).isEqualTo(3);
     assertThat(cli.out())
-        .contains("as an administrator and run: vault-snapshot end-pause")
+        .contains("an administrator's token, run: vault-snapshot end-pause")
         .doesNotContain("delete " + CONFIG);
     assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
     assertThat(vault.read(CONFIG).get("rate_limit_exempt_paths")).hasToString("[\"sys/health\"]");
