@@ -10,7 +10,6 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
-import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -24,7 +23,6 @@ final class ClusterWithKms implements AutoCloseable {
 
   final String bucket = "spare-" + UUID.randomUUID();
 
-  private final WorkFolder folder = WorkFolder.temporary("spare-key");
   private final String kmsKey = "key-of-" + bucket;
   private final LocalCluster cluster =
       LocalCluster.builder().product(Product.VAULT).autoUnseal(kmsKey).start();
@@ -89,6 +87,5 @@ final class ClusterWithKms implements AutoCloseable {
   @Override
   public void close() {
     cluster.close();
-    folder.close();
   }
 }

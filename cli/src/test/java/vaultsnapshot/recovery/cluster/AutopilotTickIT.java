@@ -3,14 +3,12 @@ package vaultsnapshot.recovery.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
@@ -28,11 +26,10 @@ import vaultsnapshot.support.servers.vault.Product;
 @Tag("vault")
 final class AutopilotTickIT {
   @Test
-  void idleSingleNodeShowsItsTickToATokenWithTheDocumentedPolicy(@TempDir Path folder)
-      throws Exception {
+  void idleSingleNodeShowsItsTickToATokenWithTheDocumentedPolicy() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.builder().product(Product.VAULT).withAutopilot().start();
-        VaultClient client = connect(cluster, folder)) {
+        VaultClient client = connect(cluster)) {
       String policy = Page.read("docs/outage/restore-hangs.md").blocks("hcl");
       cluster.admin().put("sys/policies/acl/tick", Json.of("policy", policy));
       JsonObject auth =
@@ -50,10 +47,10 @@ final class AutopilotTickIT {
   }
 
   @Test
-  void pollingDoesNotLeaveTheClientBlocked(@TempDir Path folder) throws Exception {
+  void pollingDoesNotLeaveTheClientBlocked() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.builder().product(Product.VAULT).withAutopilot().start();
-        VaultClient client = connect(cluster, folder)) {
+        VaultClient client = connect(cluster)) {
       VaultSession session =
           new VaultSession(
               client,
@@ -75,7 +72,7 @@ final class AutopilotTickIT {
     }
   }
 
-  private static VaultClient connect(LocalCluster cluster, Path folder) {
+  private static VaultClient connect(LocalCluster cluster) {
     Map<String, String> variables = cluster.variables();
     return new VaultClient(
         VaultVariables.settings(new Environment(variables, new Problems())),
