@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.saved;
 
+import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
@@ -76,13 +77,24 @@ record OlderPlanRules(ApprovedPlan saved, PlanMacs macs, boolean isUndo) {
       return fresh.action() != Action.UPDATE && predatesBindings();
     }
     if (FieldDiffs.isRadiusPolicies(field)) {
-      // Older files name the field in an update, but without its values.
       return hasPlainMac(fresh)
-          && (fresh.action() == Action.CREATE || listed.changes(field.name()));
+          && (fresh.action() == Action.CREATE || namesWithoutValues(listed, field));
     }
     return FieldDiffs.isMappedPolicies(field)
         && fresh.action() == Action.CREATE
         && hasPlainMac(fresh);
+  }
+
+  /** Older files have an update's field as a sensitive one, with only the kind of edit. */
+  private static boolean namesWithoutValues(PlannedChange listed, FieldDiff fresh) {
+    List<FieldDiff.Edit> truthful = new ArrayList<>(List.of(FieldDiff.Edit.CHANGE));
+    if (fresh instanceof FieldDiff.Members policies && policies.removed().isEmpty()) {
+      truthful.add(FieldDiff.Edit.ADD);
+    }
+    if (fresh instanceof FieldDiff.Members policies && policies.added().isEmpty()) {
+      truthful.add(FieldDiff.Edit.REMOVE);
+    }
+    return truthful.stream().anyMatch(edit -> edit.namesIn(listed.fields()).contains(fresh.name()));
   }
 
   /**

@@ -339,8 +339,7 @@ final class TransitSealIT {
   }
 
   private static CommandRunner cli(LocalCluster cluster, Map<String, String> transit, String keys) {
-    Map<String, String> all = new HashMap<>(cluster.variables());
-    all.putAll(transit);
+    Map<String, String> all = cluster.variables(transit);
     all.put(PREFIX + "KEY_NAME", keys);
     return new CommandRunner(all);
   }

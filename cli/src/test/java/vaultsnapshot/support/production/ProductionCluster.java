@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -171,9 +170,8 @@ public final class ProductionCluster implements AutoCloseable {
 
   /** Returns the variables of the operator's shell. The caller may change them. */
   public Map<String, String> variables() {
-    return new HashMap<>(
-        cluster.variables(
-            Map.of("VAULT_ADDR", link.address().toString(), "VAULT_TOKEN", operatorToken)));
+    return cluster.variables(
+        Map.of("VAULT_ADDR", link.address().toString(), "VAULT_TOKEN", operatorToken));
   }
 
   public List<String> unsealKeys() {

@@ -91,6 +91,7 @@ final class SeveralPathsIT {
     assertThat(List.of(other, "kv/early")).allMatch(path -> vault.read(path, "is").equals("right"));
   }
 
+  /** A script isn't offered a search, and the newest snapshot already has the wrong kv/early. */
   @Test
   void scriptEndsWithThePathThatWasNotRecovered() {
     List<String> input = Stream.concat(vault.keys().stream(), Stream.of("yes", "yes")).toList();

@@ -167,6 +167,17 @@ final class ReleasedPlansIT {
       assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+        strings = {"'removed':['guest'],'added':['harmless']", "'edit':'remove','sensitive':true"})
+    void olderPlanIsRefusedIfItMisstatesRadiusPolicies(String claim) throws IOException {
+      JsonObject plan = read("access/undo-0.14");
+      JsonObject field = OperatedCluster.json("{'name':'unregistered_user_policies',%s}", claim);
+      new JsonPlan(plan).change("auth/radius/config").getAsJsonArray("fields").set(0, field);
+
+      assertThat(dryRun(plan, 3).codes("auth/radius/config")).contains(Problem.CHANGED_SINCE_SAVED);
+    }
+
     @Test
     void planThatHidesRadiusPoliciesStillWritesThem() throws IOException {
       BaoApi root = cluster.admin().withToken(clusterKeys.rootToken());
