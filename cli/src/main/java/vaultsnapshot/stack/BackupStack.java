@@ -137,7 +137,7 @@ public record BackupStack(
     }
     if (parameters.containsKey("BucketName")) {
       throw new ExplainedException(
-          "The stack %s was deployed by an older vault-snapshot release, whose template this CLI doesn't support. Don't update the stack in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
+          "The stack %s was deployed by an older vault-snapshot release, whose template this CLI doesn't support. Don't update the stack in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade-steps.md."
               .formatted(name));
     }
     // These two states mean that the creation failed. A failed update has UPDATE_ROLLBACK_...

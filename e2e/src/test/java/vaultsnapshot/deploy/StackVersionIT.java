@@ -62,11 +62,12 @@ final class StackVersionIT {
     try {
       assertThat(cli.run("check --cluster " + FIRST_VERSION.name).assertExitCode(0).out())
           .contains(
-              "how snapshots expire, so read \"Early lifecycle rules\" in docs/operate/upgrade.md");
+              "how snapshots expire, so read \"Early lifecycle rules\" in docs/operate/upgrade-steps.md");
     } finally {
       LocalAws.shared().s3().deleteBucketLifecycle(request -> request.bucket(FIRST_VERSION.name));
     }
-    assertThat(Page.read("docs/operate/upgrade.md").text()).contains("## Early lifecycle rules\n");
+    assertThat(Page.read("docs/operate/upgrade-steps.md").text())
+        .contains("## Early lifecycle rules\n");
   }
 
   @Test

@@ -15,12 +15,13 @@ import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
 
 /**
- * Detects a stack from an early release, which needs the extra steps in docs/operate/upgrade.md.
+ * Detects a stack from an early release, which needs the extra steps in
+ * docs/operate/upgrade-steps.md.
  */
 record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   private static final String CHECK = "early version";
   private static final String STEPS =
-      "read \"Early lifecycle rules\" in docs/operate/upgrade.md before you upgrade.";
+      "read \"Early lifecycle rules\" in docs/operate/upgrade-steps.md before you upgrade.";
   private static final Duration S3_LIMIT = Duration.ofMinutes(1);
 
   /**

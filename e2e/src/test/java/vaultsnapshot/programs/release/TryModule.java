@@ -71,6 +71,7 @@ public final class TryModule {
   private final CloudFormationClient stacks;
   private final Page page = Page.read("docs/setup/terraform.md");
   private final Page reference = Page.read("docs/reference/terraform.md");
+  private final Page upgrade = Page.read("docs/operate/upgrade-steps.md");
 
   private TryModule(LambdaHost host, LocalAws aws, LocalCluster vault, TerraformProject project)
       throws IOException {
@@ -265,7 +266,7 @@ public final class TryModule {
             .replaceFirst("arn:aws:secretsmanager:[^\"]+", ownSecretArn());
     project.write(
         "staging.tf",
-        (module + reference.section("Migrate").blocks("hcl")).replace("backup", "staging"));
+        (module + upgrade.section("Migrate").blocks("hcl")).replace("backup", "staging"));
 
     assertThat(project.type("terraform init; terraform apply")).contains(", 0 destroyed.");
 
