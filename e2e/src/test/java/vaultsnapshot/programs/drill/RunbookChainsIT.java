@@ -4,18 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.programs.drill.Runbooks.ATTACK;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
@@ -28,15 +33,37 @@ import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Follows the links from one runbook to the next, with a deployed stack and the manual's IAM
- * policies. Only {@code tools/long-tests} runs it, because replacing keys takes minutes.
+ * policies. Only {@code tools/long-tests} types the commands, because replacing keys takes minutes.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class RunbookChainsIT {
+  private static final String RESTORE_PAGE = "recover/restore.md#restore-a-cluster-from-a-snapshot";
+  private static final String RESTORE = "recover/restore.md#steps";
+  private static final String RESTORE_EXPOSED =
+      "outage/replace-keys.md#restore-a-snapshot-with-exposed-keys";
+  private static final String REBUILD = "outage/cluster-lost.md#steps";
   private static final String AFTER_RESTORE = "recover/restore.md#after-the-restore";
   private static final String AFTER_REBUILD = "outage/cluster-lost.md#after-the-restore";
   private static final String SPARE_KEY = "setup/spare-key.md#create-and-test-the-key";
   private static final String SUSPEND = "outage/replace-keys.md#suspend-backups";
   private static final String ROTATE = "setup/login.md#rotate-the-credentials";
+
+  /** The links that a reader follows whose snapshot has exposed keys. */
+  private static final Set<String> WITH_EXPOSED_KEYS =
+      Set.of(
+          RESTORE_PAGE,
+          RESTORE_EXPOSED,
+          SUSPEND,
+          RESTORE,
+          Runbooks.REPLACE_KEYS,
+          Runbooks.SEAL_COMMANDS,
+          Runbooks.DESTROY_SECRET_IDS,
+          ROTATE,
+          AFTER_RESTORE,
+          AFTER_REBUILD);
+
+  private static final Pattern LINK_IN_MESSAGE =
+      Pattern.compile("docs/(outage/replace-keys\\.md)(#[\\w-]+)?");
 
   /**
    * Is empty without {@code -Dchains=all}, because {@code ./test} counts a disabled test as failed.
@@ -53,14 +80,7 @@ final class RunbookChainsIT {
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("product")
   void restoreFromBeforeExposedKeysWereReplaced(Product product) throws Exception {
-    Runbooks pages =
-        new Runbooks(
-            Set.of(
-                SUSPEND,
-                ROTATE,
-                Runbooks.REPLACE_KEYS,
-                Runbooks.SEAL_COMMANDS,
-                Runbooks.DESTROY_SECRET_IDS));
+    Runbooks pages = new Runbooks(WITH_EXPOSED_KEYS);
     try (Outage outage = new Outage(product)) {
       RetiredKeys retired = new RetiredKeys(outage);
       Instant replaced = replaceKeys(outage.operator);
@@ -79,9 +99,10 @@ final class RunbookChainsIT {
       follow(outage, retired, pages.steps(ROTATE, 1, 2));
       follow(outage, retired, List.of("vault-snapshot backup"));
 
-      follow(outage, retired, pages.section("recover/restore.md#steps"));
-      follow(outage, retired, pages.section(AFTER_RESTORE));
+      List<String> fromThePage = pages.section(RESTORE_PAGE);
+      follow(outage, retired, fromThePage);
 
+      assertThat(commandsFromMessages(outage, pages)).isEqualTo(fromThePage);
       outage.assertRestored();
       assertThat(
               outage
@@ -93,6 +114,50 @@ final class RunbookChainsIT {
           .contains("b3JkZXI=");
       assertSafeBackupsResume(outage, retired);
     }
+  }
+
+  /** Returns the commands of a reader who skips the top of restore.md, but heeds the CLI. */
+  private static List<String> commandsFromMessages(Outage outage, Runbooks pages)
+      throws IOException {
+    List<String> links =
+        LINK_IN_MESSAGE
+            .matcher(outage.printedByRestore("docs/outage/replace-keys.md"))
+            .results()
+            .map(link -> link.group(1) + Objects.toString(link.group(2), "#steps"))
+            .toList();
+    assertThat(links).as("the links in the plan and under Next steps").hasSize(2);
+    List<String> commands = new ArrayList<>();
+    for (String target : List.of(links.getFirst(), RESTORE, links.getLast(), AFTER_RESTORE)) {
+      commands.addAll(pages.section(target));
+    }
+    return commands;
+  }
+
+  /** The post-restore steps take backups, so every way to them must lead through the new keys. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        RESTORE_PAGE,
+        "recover/restore.md#if-it-was-the-wrong-snapshot",
+        "recover/restore-plan.md#what-the-labels-mean",
+        "outage/no-active-node.md#steps",
+        REBUILD,
+        "outage/kms-key-lost.md#steps",
+        "outage/region-lost.md#steps",
+        "outage/upgrade-failed.md#steps"
+      })
+  void exposedKeysAreReplacedBeforeAnyBackup(String start) throws IOException {
+    Set<String> links = new HashSet<>(WITH_EXPOSED_KEYS);
+    if (start.contains("region-lost")) {
+      links.add(REBUILD);
+    }
+    String commands = String.join("\n", new Runbooks(links).section(start));
+
+    int replaced = commands.indexOf("vault token create -orphan -field=token");
+    assertThat(replaced).as("the last step that replaces a key").isPositive();
+    int restored = commands.lastIndexOf("vault-snapshot restore", replaced);
+    assertThat(commands.substring(Math.max(restored, 0), replaced))
+        .doesNotContainPattern("vault-snapshot (backup|snapshot|recover|undo|diff)");
   }
 
   @ParameterizedTest(allowZeroInvocations = true)
@@ -146,7 +211,7 @@ final class RunbookChainsIT {
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("product")
   void attackThenClusterLost(Product product) throws Exception {
-    Runbooks pages = new Runbooks(Set.of(ATTACK, "outage/cluster-lost.md#steps"));
+    Runbooks pages = new Runbooks(Set.of(ATTACK, REBUILD));
     try (Outage outage = new Outage(product);
         PostgresServer database = PostgresServer.start()) {
       Attack attack = new Attack(outage, database);
