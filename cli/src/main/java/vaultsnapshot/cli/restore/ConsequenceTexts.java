@@ -65,7 +65,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row(
             "Orphaned",
             leases(
-                "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke' before you restore:",
+                "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke -sync' before you restore:",
                 forgotten(false)),
             leases(
                 "These tokens aren't in the snapshot and will stop working"
@@ -187,7 +187,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     boolean hasLeases =
         !consequences.ended().isEmpty() || !consequences.leases().revived().isEmpty();
     return hasLeases && !listAll && folding.limit() > 1
-        ? "To list their lease IDs for 'vault lease revoke', run the command with --dry-run --list-all before you restore."
+        ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
         : "";
   }
 

@@ -52,7 +52,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
       return "These tokens were revoked, used up or lost in an earlier restore, and are valid again. Revoke those that must stay invalid, along with their child tokens and leases:"
           + tokens.stream().map(this::revokeLease).collect(Collectors.joining());
     }
-    return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke ID' for each. Otherwise, 'lease revoke -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
+    return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke -sync ID' for each. Otherwise, 'lease revoke -sync -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
         .formatted(
             tokens.size(),
             target.program(),
