@@ -12,7 +12,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the members of a snapshot's tar archive and computes their SHA-256. */
+/**
+ * Reads the members of a snapshot's tar archive and computes their SHA-256.
+ *
+ * <p>A general tar library is too lenient, because verification must reject archives that Vault
+ * wouldn't restore.
+ */
 final class TarReader {
   /**
    * The maximum size of the members that are read into memory. Vault and OpenBao refuse to restore

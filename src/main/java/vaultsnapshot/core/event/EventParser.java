@@ -16,6 +16,8 @@ import vaultsnapshot.core.text.Json;
  * unknown top-level keys, so this parser first moves the function's own keys into {@code detail},
  * and rejects unknown keys.
  *
+ * <p>Without this, a misspelled key would start an ordinary backup.
+ *
  * @param detailKeys the keys of the event's detail object, such as "action", which are also
  *     accepted at the top level
  * @param acceptsPipelines whether pipelines may send the event: Step Functions, Terraform, and

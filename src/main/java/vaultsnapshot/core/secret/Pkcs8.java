@@ -10,6 +10,8 @@ import java.util.Optional;
 /**
  * Converts the private keys that Vault's PKI engine returns by default to PKCS#8 (RFC 5208), the
  * only form that Java reads. That form is the same key in DER, with its algorithm in front.
+ *
+ * <p>Adding that wrapper doesn't justify another library in the function.
  */
 final class Pkcs8 {
   private static final int INTEGER = 0x02;

@@ -23,7 +23,11 @@ import vaultsnapshot.recovery.recover.SingleSecret;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.search.RepeatedEdits;
 
-/** The menu choices that select fields or a version of a single KV secret. */
+/**
+ * The menu choices that select fields or a version of a single KV secret.
+ *
+ * <p>Each choice only builds a new request, so it gives the same plan as its option.
+ */
 final class SecretMenu {
 
   /** The choices that fit a plan, and the hints that point to them. */

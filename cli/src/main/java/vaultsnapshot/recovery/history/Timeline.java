@@ -19,6 +19,9 @@ import vaultsnapshot.recovery.history.SnapshotFolder.Listed;
  *
  * <p>Each time costs a request. So this class reads the files that were stored last, and stops as
  * soon as no other file can be newer than the requested one.
+ *
+ * <p>A file that may be a snapshot but has no usable time stays in the order with its problem, so
+ * that a search or {@code diff --since} reports it.
  */
 public final class Timeline implements AutoCloseable {
   /** How far the server's clock may be ahead of the storage's. */

@@ -9,6 +9,9 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 /**
  * What the user has chosen to recover of a single KV secret.
  *
+ * <p>{@code SecretEdit} lays the choice over the current value. A live version's plan has no keys,
+ * so its MACs must never cover a value.
+ *
  * @param fields the top-level fields to recover, or an empty list for the whole value
  * @param liveVersion the running cluster's version to recover, instead of a snapshot's
  * @param meansAllMissing whether the user asked for all missing fields instead of naming them.

@@ -18,6 +18,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 /**
  * An immutable protobuf message, parsed without generated classes. Fields are addressed by the
  * numbers in {@link Protos}, and a missing field reads as 0 or empty.
+ *
+ * <p>The CLI needs only those fields, so generating classes from three repositories' {@code .proto}
+ * files would save little.
  */
 public final class ProtobufMessage {
   private static final Field MISSING = new Field(0, 0, 0, 0, 0);
