@@ -37,6 +37,9 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * A snapshot that isn't decrypted yet, and the ways to unseal it. The caller must have verified the
  * archive first.
+ *
+ * <p>Readers rely on sorted records, so this class refuses any other order. Backups don't check the
+ * order, because a later server may change it.
  */
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = SealLayout.CONFIG;
