@@ -148,16 +148,29 @@ final class RunbookChainsIT {
       })
   void exposedKeysAreReplacedBeforeAnyBackup(String start) throws IOException {
     Set<String> links = new HashSet<>(WITH_EXPOSED_KEYS);
-    if (start.contains("region-lost")) {
+    boolean isStackLost = start.contains("region-lost");
+    if (isStackLost) {
       links.add(REBUILD);
     }
-    String commands = String.join("\n", new Runbooks(links).section(start));
+    Runbooks pages = new Runbooks(links);
+    List<String> blocks = new ArrayList<>();
+    if (start.equals(REBUILD)) {
+      // That page suspends backups above its steps.
+      blocks.addAll(pages.section("outage/cluster-lost.md#cluster-lost"));
+    }
+    blocks.addAll(pages.section(start));
+    String commands = String.join("\n", blocks);
 
     int replaced = commands.indexOf("vault token create -orphan -field=token");
     assertThat(replaced).as("the last step that replaces a key").isPositive();
     int restored = commands.lastIndexOf("vault-snapshot restore", replaced);
     assertThat(commands.substring(Math.max(restored, 0), replaced))
         .doesNotContainPattern("vault-snapshot (backup|snapshot|recover|undo|diff)");
+    if (!isStackLost) {
+      assertThat(commands.substring(0, commands.indexOf("put-function-concurrency")))
+          .as("the commands before backups are suspended")
+          .doesNotContainPattern("vault-snapshot restore (?!.*--dry-run)");
+    }
   }
 
   @ParameterizedTest(allowZeroInvocations = true)
