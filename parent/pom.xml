@@ -2,7 +2,7 @@
 <!--
   The versions and plugin settings of all modules. To build and test them, run: ./mvnw -f parent verify
 
-  The top-level pom.xml can't list the modules, because `sam build` needs a jar project there.
+  The top-level pom.xml can't list the modules: only a project that builds no jar can, and `sam build` needs a jar there.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

@@ -38,13 +38,17 @@ def build_programs(environment, maven_options=()):
     built = TARGET / "programs-built"
     with build_lock():
         tests = [file for module in MODULES for part in ("java", "resources") for file in (module / "src/test" / part).rglob("*")]
-        was_cleaned = not (LIBRARIES.exists() and all(folder.exists() for folder in class_folders()))
-        if was_cleaned or is_outdated(built, E2E / "pom.xml", *tests):
+        if not has_all_outputs() or is_outdated(built, E2E / "pom.xml", *tests):
             started = time.time()
             build(environment, "-Pintegration", *maven_options)
             built.touch()
             # A file can have changed during the build.
             os.utime(built, (started, started))
+
+
+def has_all_outputs():
+    outputs = [*class_folders(), LIBRARIES, TARGET / "function", TARGET / "function.zip", TARGET / "runtime-client"]
+    return all(output.exists() for output in outputs) and any(TARGET.glob("*-cli.jar"))
 
 
 def build_lock():

@@ -43,10 +43,15 @@ class FreshCloneTest(unittest.TestCase):
         result = self.call(str(prerequisites.WRAPPER / "mvn"), "--version", JAVA_HOME=str(jdk.find_jdk()))
         self.assertIn("Apache Maven 3.9", result.stdout, result.stderr)
 
+    def test_leftover_classes_of_the_cli_are_not_packaged(self) -> None:
+        self.copy_poms()
+        leftovers = [self.write(f"target/{name}.class", "") for name in (
+            "classes/vaultsnapshot/cli/Main", "classes/vaultsnapshot/recovery/Plan", "test-classes/vaultsnapshot/cli/HelpTest")]
+        result = self.call("mvn", "-B", "initialize", **jdk.environment())
+        self.assertEqual([], [file for file in leftovers if file.exists()], result.stdout)
+
     def test_maven_says_why_it_skips_the_tests(self) -> None:
-        for module in (".", "cli", "e2e", "parent"):
-            (self.folder / module).mkdir(exist_ok=True)
-            shutil.copy(ROOT / module / "pom.xml", self.folder / module)
+        self.copy_poms()
         for options, exit_code in (((), 0), (("-f", "parent"), 1)):
             result = self.call("mvn", "-B", "validate", *options, **jdk.environment())
             self.assertIn("src/test/.aws-sam is missing, so this build skips all tests", result.stdout)
@@ -88,7 +93,12 @@ class FreshCloneTest(unittest.TestCase):
             with self.subTest(name):
                 self.assertRegex(self.call(*command).stdout, "missing a type annotation|Missing type annotation")
 
+    def copy_poms(self) -> None:
+        for module in (".", "cli", "e2e", "parent"):
+            self.write(f"{module}/pom.xml", (ROOT / module / "pom.xml").read_text())
+
     def write(self, name: str, text: str) -> pathlib.Path:
+        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
         (self.folder / name).write_text(text)
         return self.folder / name
 
