@@ -11,10 +11,11 @@ from collections.abc import MutableMapping
 VARIABLES = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
 # Java splits a variable at whitespace outside quotes, and knows no escapes.
 OPTION = re.compile(r"""(?:"[^"]*"|'[^']*'|\S)+""", re.ASCII)
-# Java logs to standard output, among the secrets. Its flight recorder crashes with the start-up cache. And Java refuses to start
-# with a collector besides the one that we choose.
-LOGGING_OR_COLLECTOR = re.compile(
-    r"""["']?(-verbose.*|-Xlog.*|-XX:\+Print.*|-XX:StartFlightRecording.*|-XX:\+Use.*GC["']?)""", re.DOTALL)
+# Java logs to standard output, among the secrets. Its flight recorder crashes with the start-up cache.
+LOGGING = r"(-verbose|--show-version|-Xlog|-XX:\+Print|-XX:.*GCLogFile|-XX:StartFlightRecording).*"
+# Java refuses to start with a collector besides the one that we choose.
+COLLECTOR = r"""-XX:\+Use.*GC["']?|-XX:\+AggressiveHeap.*"""
+LOGGING_OR_COLLECTOR = re.compile(f"""["']?({LOGGING}|{COLLECTOR})""", re.DOTALL)
 
 
 def remove_logging_and_collector(environment: MutableMapping[str, str]) -> None:

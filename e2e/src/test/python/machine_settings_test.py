@@ -23,7 +23,7 @@ ARCHIVE_LAUNCHER = ROOT / "cli/src/main/assembly/vault-snapshot"
 COMPANY_OPTIONS = (
     "-verbose:gc",
     "-XX:StartFlightRecording",
-    "-XX:+PrintGCDetails",
+    "-XX:+PrintGCDetails -XX:+UseGCLogFileRotation -XX:NumberOfGCLogFiles=5 -XX:GCLogFileSize=10M",
     "-XX:+PrintCommandLineFlags",
     "-Xlog:gc*",
     "-XX:+UseG1GC -XX:MaxGCPauseMillis=200 -XX:+UseStringDeduplication",
@@ -33,10 +33,10 @@ COMPANY_OPTIONS = (
     "-Dhttps.proxyHost=proxy.invalid -Dhttps.proxyPort=3128 -Dhttp.nonProxyHosts='localhost|*.corp'",
 )
 REMOVED = ("-verbose", "-verbose:gc", '"-verbose:gc"', "-Xlog:gc*", '-Xlog:gc:file="/var/my logs/gc.log"', "-Xloggc:gc.log",
-           "-XX:+PrintFlagsFinal", "-XX:+UseG1GC", "'-XX:+UseParallelGC'")
+           "-XX:+PrintFlagsFinal", "-XX:+UseG1GC", "'-XX:+UseParallelGC'", "-XX:+AggressiveHeap", "--show-version")
 KEPT = ("-Xmx1g", "-XX:+UseGCOverheadLimit", "-XX:-PrintWarnings", "-javaagent:agent.jar", "-Dglob=*", "-Dlog=-Xlog",
         '-Djavax.net.ssl.trustStore="/etc/my  company/cacerts"', "-Dhttp.proxyPassword='a\" -verbose $HOME `id` \\'",
-        '"-Dnote=it\'s -XX:+UseG1GC"', '-Dempty=""', "-Dname=müller%s")
+        '"-Dnote=it\'s -XX:+UseG1GC"', '-Dempty=""', "-Dname=müller%s\u3000-Xlog")
 
 
 class MachineSettingsTest(unittest.TestCase):
