@@ -271,11 +271,9 @@ final class ArchitectureTest {
         Pattern.compile(
             "[mM]essage(\\(\\w*\\))?\\s*\\.(contains|startsWith|endsWith|matches|equals)\\(");
     List<String> comparing = new ArrayList<>();
-    try (Stream<Path> files =
-        Stream.concat(
-            Files.walk(Repository.file("src/main/java")),
-            Files.walk(Repository.file("cli/src/main/java")))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+    try (Stream<Path> function = Files.walk(Repository.file("src/main/java"));
+        Stream<Path> cli = Files.walk(Repository.file("cli/src/main/java"))) {
+      for (Path file : Stream.concat(function, cli).filter(Files::isRegularFile).toList()) {
         if (comparison.matcher(Files.readString(file)).find()) {
           comparing.add(file.getFileName().toString().replace(".java", ""));
         }
