@@ -2,14 +2,16 @@ package vaultsnapshot.recovery.snapshot.products;
 
 import com.google.gson.JsonObject;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -49,8 +51,8 @@ public record PolicyText(String rules) {
       Pattern.compile(
           "(?i)\\b(required_parameters|(min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
 
-  /** Matches a parameter's name in a block such as {@code denied_parameters}. */
-  private static final Pattern PARAMETER_NAME = Pattern.compile("([\\w*-]++)\"?\\s*[=:]");
+  /** Matches a whole word or string, and the sign after it if it is a parameter's name. */
+  private static final Pattern WORD = Pattern.compile("(" + STRING + "|[\\w-]++)\\s*([=:])?");
 
   private static final Pattern DENIES = capability("deny", "deny");
 
@@ -80,22 +82,40 @@ public record PolicyText(String rules) {
    * @param sent the names of the parameters that the request may send
    */
   boolean hasConditionsFor(Set<String> sent) {
-    Set<String> denied = parametersIn("denied_parameters");
-    Set<String> allowed = parametersIn("allowed_parameters");
-    boolean deniesOne = denied.contains("*") || !Collections.disjoint(denied, sent);
+    Optional<Set<String>> denied = parametersIn("denied_parameters");
+    Optional<Set<String>> allowed = parametersIn("allowed_parameters");
+    boolean deniesNone =
+        denied
+            .filter(names -> !names.contains("*") && Collections.disjoint(names, sent))
+            .isPresent();
     boolean allowsAll =
-        allowed.isEmpty() || (allowed.contains("*") && Collections.disjoint(allowed, sent));
-    return deniesOne || !allowsAll || CONDITION.matcher(rules).find();
+        allowed
+            .filter(names ->
+                names.isEmpty() || (names.contains("*") && Collections.disjoint(names, sent)))
+            .isPresent();
+    return !deniesNone || !allowsAll || CONDITION.matcher(rules).find();
   }
 
-  /** The server ignores the case of both the block's and the parameters' names. */
-  private Set<String> parametersIn(String block) {
-    return Pattern.compile(start(block) + "((?:" + STRING + "|[^}\"])*+)")
-        .matcher(rules.toLowerCase(Locale.ROOT))
-        .results()
-        .flatMap(content -> PARAMETER_NAME.matcher(content.group(1)).results())
-        .map(name -> name.group(1))
-        .collect(Collectors.toSet());
+  /**
+   * Returns the parameters' names in a block, or empty unless it is one flat object. The server
+   * ignores the case of both the block's and the parameters' names.
+   */
+  private Optional<Set<String>> parametersIn(String block) {
+    Matcher blocks =
+        Pattern.compile(start(block) + "((?:" + STRING + "|[^{}\"])*+)(}(?!\\s*,\\s*\\{))?")
+            .matcher(rules.toLowerCase(Locale.ROOT));
+    Set<String> names = new HashSet<>();
+    while (blocks.find()) {
+      boolean isClosed = blocks.group(2) != null;
+      if (!isClosed) {
+        return Optional.empty();
+      }
+      WORD.matcher(blocks.group(1))
+          .results()
+          .filter(word -> word.group(2) != null)
+          .forEach(word -> names.add(word.group(1).replace("\"", "")));
+    }
+    return Optional.of(names);
   }
 
   /** Returns whether any rule has {@code read}, {@code list}, {@code update} or {@code delete}. */

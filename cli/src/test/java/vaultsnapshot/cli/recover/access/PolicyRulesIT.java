@@ -130,6 +130,9 @@ final class PolicyRulesIT {
         "cara | denied_parameters = { 'Rate_Limit_Exempt_Paths' = [] } | true",
         "carl | denied_parameters = { '*' = [] } | true",
         "cato | allowed_parameters = { 'ttl' = [] } | true",
+        "cian | allowed_parameters = { 'arn' = ['arn:aws:iam::*:role/app'] } | true",
+        "cody | denied_parameters = { 'options' = [{'version' = '1'}], 'rate_limit_exempt_paths' = [] } | true",
+        "cruz | denied_parameters = { 'arn' = ['arn:aws:iam::*:role/app'] } | false",
         "cleo | denied_parameters = { 'no_default_policy' = [] } | false",
         "cora | allowed_parameters = { '*' = [] } | false"
       })

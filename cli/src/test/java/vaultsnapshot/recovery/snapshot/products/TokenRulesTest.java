@@ -3,8 +3,13 @@ package vaultsnapshot.recovery.snapshot.products;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.support.Seed;
 
 final class TokenRulesTest {
   @ParameterizedTest
@@ -36,5 +41,41 @@ final class TokenRulesTest {
         .isEqualTo(onVault);
     assertThat(new TokenRules(all, true).isDeniedBy(denial, words[0], words[1]))
         .isEqualTo(onOpenBao);
+  }
+
+  @Test
+  void onlyAParametersNameDecidesWhetherItRestrictsARequest() {
+    List<String> names = List.of("*", "rate", "Rate", "ttl", "rate_of_others");
+    List<String> values =
+        List.of(
+            "[]",
+            "[\"rate\"]",
+            "[\"arn:aws:iam::*:role/app\"]",
+            "[\"rate = }\", 1]",
+            "[\"\\\"*\\\": []\"]");
+    Random random = Seed.random();
+    for (int round = 0; round < 500; round++) {
+      List<String> chosen =
+          random.ints(1 + random.nextInt(3), 0, names.size()).mapToObj(names::get).toList();
+      String sign = random.nextBoolean() ? " = " : ":";
+      String block =
+          chosen.stream()
+              .map(name -> "\"" + name + "\"" + sign + values.get(random.nextInt(values.size())))
+              .collect(Collectors.joining(",\n", sign + "{", "}"));
+      boolean hasRate = chosen.stream().anyMatch("rate"::equalsIgnoreCase);
+      boolean hasAny = chosen.contains("*");
+
+      assertThat(restrictsRate("denied_parameters" + block)).as(block).isEqualTo(hasRate || hasAny);
+      assertThat(restrictsRate("allowed_parameters" + block))
+          .as(block)
+          .isEqualTo(hasRate || !hasAny);
+    }
+  }
+
+  private static boolean restrictsRate(String condition) {
+    PolicyText policy =
+        new PolicyText("path \"*\" { capabilities = [\"update\"]\n%s }".formatted(condition));
+    return new TokenRules(List.of(policy), false)
+        .isRestrictedBy(policy, "update", "sys/quotas/rate-limit/all", Set.of("rate"));
   }
 }
