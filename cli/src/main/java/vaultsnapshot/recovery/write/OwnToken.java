@@ -146,10 +146,11 @@ public final class OwnToken {
   }
 
   private boolean restrictsTheEnd(PolicyText gained, TokenRules before, TokenRules after) {
-    Set<String> sent = ClientPause.parametersToEnd(limits);
     for (Map.Entry<String, List<String>> needed : ClientPause.neededToEnd(limits).entrySet()) {
       String path = needed.getKey();
       for (String capability : needed.getValue()) {
+        Set<String> sent =
+            capability.equals("update") ? ClientPause.parametersToEnd(limits) : Set.of();
         // A pause does without the optional quotas that the token can't write anyway.
         if (after.isDeniedBy(gained, capability, path)
             || (before.allows(capability, path)

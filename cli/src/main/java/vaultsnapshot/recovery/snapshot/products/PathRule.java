@@ -17,10 +17,11 @@ import java.util.stream.Collectors;
 record PathRule(String path, PolicyText body) {
   /**
    * Matches the quoted path that begins a rule, in HCL or JSON. It excludes blocks such as {@code
-   * allowed_parameters}, whose names are quoted too in JSON.
+   * allowed_parameters}, whose names are quoted too in JSON, and values that start with a template.
    */
   private static final Pattern PATH =
-      Pattern.compile("\"(?!\\w+_parameters\")([^\"\\n]*+)\"\\s*+[=:]?\\s*+\\[?\\s*+\\{");
+      Pattern.compile(
+          "\"(?!(?i:\\w+_parameters|control_group)\")([^\"\\n]*+)\"\\s*+[=:]?\\s*+\\[?\\s*+\\{(?!\\{)");
 
   /** The order in which the server ranks the rules with wildcards that match one request. */
   static final Comparator<PathRule> PRIORITY =

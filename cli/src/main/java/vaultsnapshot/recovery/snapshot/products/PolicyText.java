@@ -93,7 +93,8 @@ public record PolicyText(String rules) {
             .filter(names ->
                 names.isEmpty() || (names.contains("*") && Collections.disjoint(names, sent)))
             .isPresent();
-    return !deniesNone || !allowsAll || CONDITION.matcher(rules).find();
+    boolean allowsParameters = sent.isEmpty() || (deniesNone && allowsAll);
+    return !allowsParameters || CONDITION.matcher(rules).find();
   }
 
   /**

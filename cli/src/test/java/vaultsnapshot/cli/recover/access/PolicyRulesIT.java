@@ -155,6 +155,20 @@ final class PolicyRulesIT {
     }
   }
 
+  /** The pause's end only deletes the quotas that it has added, which sends no parameters. */
+  @Test
+  void recreatedLimitOnTheParametersOfNewQuotasLetsThePauseEnd() {
+    policy(
+        "few",
+        "path \"sys/quotas/rate-limit/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\"]\n allowed_parameters = { \"rate\" = [] } }");
+    String token = logIn("finn", "manual,few");
+    String from = beforeDeletingAUser();
+    vault.delete(POLICIES + "few");
+
+    assertThat(vault.undo(vault.withToken(token), from).assertExitCode(0).output())
+        .contains("has ended");
+  }
+
   @Test
   void moreSpecificRulesLetThePauseEndDespiteARecreatedDenial() {
     policy("no-sys", rule("sys/*", "deny"));

@@ -50,6 +50,7 @@ final class TokenRulesTest {
         List.of(
             "[]",
             "[\"rate\"]",
+            "[\"{{identity.entity.name}}\"]",
             "[\"arn:aws:iam::*:role/app\"]",
             "[\"rate = }\", 1]",
             "[\"\\\"*\\\": []\"]");
@@ -65,7 +66,9 @@ final class TokenRulesTest {
       boolean hasRate = chosen.stream().anyMatch("rate"::equalsIgnoreCase);
       boolean hasAny = chosen.contains("*");
 
-      assertThat(restrictsRate("denied_parameters" + block)).as(block).isEqualTo(hasRate || hasAny);
+      assertThat(restrictsRate("\"Denied_Parameters\"" + block))
+          .as(block)
+          .isEqualTo(hasRate || hasAny);
       assertThat(restrictsRate("allowed_parameters" + block))
           .as(block)
           .isEqualTo(hasRate || !hasAny);
