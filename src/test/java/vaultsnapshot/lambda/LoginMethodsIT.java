@@ -142,8 +142,7 @@ final class LoginMethodsIT {
     JsonObject policies = new JsonObject();
     policies.add("policies", new Gson().toJsonTree(PreparedCluster.POLICIES));
     policies.addProperty("period", "768h");
-    String token =
-        admin.post("auth/token/create", policies).auth().get("client_token").getAsString();
+    String token = admin.createToken(policies);
     deployment.putSecret(cluster.secret(Map.of("token", token)).toString());
     JsonObject receipt = function.answer(Events.labelled("token"));
     assertThat(receipt.get("status").getAsString()).isEqualTo("stored");

@@ -40,7 +40,7 @@ final class LostRegion {
   }
 
   private static List<String> quorum(ClusterKeys keys) {
-    return keys.unsealKeys().subList(0, keys.threshold());
+    return keys.quorum();
   }
 
   /** Runs only the restore of "Cluster lost". The drill follows that whole page. */

@@ -56,10 +56,7 @@ final class UninstallIT {
       String bucket = ids.getOrDefault("Bucket", "");
       storeVersionsAndADeleteMarker(bucket);
       aws.secretsManager().createSecret(secret -> secret.name(name).secretString("{}"));
-      BaoSetup setup = new BaoSetup(cluster.admin());
-      setup.snapshotPolicy();
-      setup.enableAuth("approle", "approle");
-      setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+      new BaoSetup(cluster.admin()).snapshotRole("snapshot");
 
       String packages = storePackageOfDefaultStack(folder);
 

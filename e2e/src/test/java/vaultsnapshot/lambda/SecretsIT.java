@@ -148,8 +148,7 @@ final class SecretsIT {
       variables.put("AWS_SECRET_ACCESS_KEY", MARK);
       variables.put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + temporary);
       CommandLineProcess cli = new CommandLineProcess(folder, variables);
-      List<String> keys =
-          new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+      List<String> keys = new ArrayList<>(openBao.keys().quorum());
 
       run(cli, List.of(), "snapshot");
       store.write("db", Map.of("password", VALUE + "2"));
@@ -181,7 +180,7 @@ final class SecretsIT {
       variables.putAll(openBao.variables());
       CommandRunner cli = new CommandRunner(variables);
       assertThat(cli.run("snapshot").exitCode()).isZero();
-      List<String> keys = openBao.keys().unsealKeys().subList(0, openBao.keys().threshold());
+      List<String> keys = openBao.keys().quorum();
       // The first one has the mark in each of its folders, and the second one is a valid name.
       List<String> secrets =
           List.of(

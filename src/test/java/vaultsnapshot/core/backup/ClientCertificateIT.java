@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
@@ -43,10 +42,7 @@ final class ClientCertificateIT {
   static void start() {
     cluster =
         LocalCluster.builder().configure(ClientCertificateIT::demandClientCertificate).start();
-    BaoSetup setup = new BaoSetup(cluster.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
   }
 
   private static void demandClientCertificate(JsonObject node) {

@@ -203,13 +203,7 @@ final class GivenTokenIT {
 
   /** Creates a token and stores it in the secret. */
   private String use(String settings) {
-    String token =
-        cluster
-            .admin()
-            .post("auth/token/create", json(settings))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = cluster.admin().createToken(json(settings));
     use(Map.of("token", token));
     return token;
   }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.catalog.Receipt;
@@ -20,11 +18,7 @@ final class OldStandbyIT {
   void backupFindsTheLeader(@TempDir Path folder) throws Exception {
     try (LocalCluster cluster = LocalCluster.builder().oldestVersion().nodes(2).start();
         BackupFixture function = new BackupFixture(1, folder)) {
-      BaoSetup setup = new BaoSetup(cluster.admin());
-      setup.snapshotPolicy();
-      setup.enableAuth("approle", "approle");
-      BaoSetup.AppRole role =
-          setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+      BaoSetup.AppRole role = new BaoSetup(cluster.admin()).snapshotRole("backup");
       function.secret().addProperty("role_id", role.roleId());
       function.secret().addProperty("secret_id", role.secretId());
       function.secret().addProperty("ca_cert", cluster.ca().pem());

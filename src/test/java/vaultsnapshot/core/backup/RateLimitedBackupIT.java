@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.catalog.Receipt;
@@ -22,11 +21,7 @@ final class RateLimitedBackupIT {
     try (LocalCluster cluster = LocalCluster.start(1);
         BackupFixture backup = new BackupFixture(1, temporary)) {
       BaoApi admin = cluster.admin();
-      BaoSetup setup = new BaoSetup(admin);
-      setup.snapshotPolicy();
-      setup.enableAuth("approle", "approle");
-      BaoSetup.AppRole role =
-          setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+      BaoSetup.AppRole role = new BaoSetup(admin).snapshotRole("backup");
       backup.secret().addProperty("role_id", role.roleId());
       backup.secret().addProperty("secret_id", role.secretId());
       backup.secret().addProperty("ca_cert", cluster.ca().pem());

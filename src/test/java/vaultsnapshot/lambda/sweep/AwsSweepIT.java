@@ -282,10 +282,7 @@ final class AwsSweepIT {
       new Random(i).nextBytes(value);
       cluster.admin().post("large/" + i, Json.of("a", Base64.getEncoder().encodeToString(value)));
     }
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    BaoSetup.AppRole role = setup.snapshotRole("backup");
     JsonObject secret =
         Json.of(
             "role_id", role.roleId(), "secret_id", role.secretId(), "ca_cert", cluster.ca().pem());

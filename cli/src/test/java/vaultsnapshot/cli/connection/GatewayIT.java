@@ -76,10 +76,7 @@ final class GatewayIT {
     cluster = LocalCluster.builder().nodes(2).advertising(GATEWAY.address("")).start();
     GATEWAY.start(cluster);
     admin = cluster.admin();
-    BaoSetup setup = new BaoSetup(admin);
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    role = new BaoSetup(admin).snapshotRole("backup");
     admin.post("sys/mounts/secret", Json.of("type", "kv"));
   }
 
@@ -312,7 +309,7 @@ final class GatewayIT {
   }
 
   private static List<String> keys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   /** Returns all output. */

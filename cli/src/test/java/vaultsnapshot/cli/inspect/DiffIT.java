@@ -83,7 +83,7 @@ final class DiffIT {
             .configure(node -> node.addProperty("raw_storage_endpoint", true))
             .start();
     admin = cluster.admin();
-    keys = cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    keys = cluster.keys().quorum();
     LocalAws.shared().createBucket(BUCKET);
     Everything.create(admin, database);
     Incident incident = Incident.prepare(admin);

@@ -206,12 +206,7 @@ final class ProductionJourneyIT {
   /** This needs the role, its secret ID, its policy and the secret. */
   private String passwordOfApplication() {
     BaoApi anonymous = production.admin().withToken("");
-    String token =
-        anonymous
-            .post(namespace + "auth/approle/login", credentials)
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = anonymous.post(namespace + "auth/approle/login", credentials).token();
     return anonymous
         .withToken(token)
         .get(secret)

@@ -74,7 +74,7 @@ final class RecoverAndUndoIT {
   private void run(String... arguments) {
     CommandLineProcess.Result result =
         new CommandLineProcess(folder, cluster.variables())
-            .answer(cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()), arguments);
+            .answer(cluster.keys().quorum(), arguments);
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
   }
 }

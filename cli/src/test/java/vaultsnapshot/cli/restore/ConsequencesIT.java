@@ -190,11 +190,11 @@ final class ConsequencesIT {
       namespaces.add("team/");
     }
     Map<String, String> tokens = new HashMap<>();
-    tokens.put(admin.post("auth/token/create").auth().get("client_token").getAsString(), "");
+    tokens.put(admin.post("auth/token/create").token(), "");
     for (String namespace : namespaces) {
       BaoAnswer created =
           admin.post(namespace + "auth/token/create", Json.of("policies", List.of("default")));
-      tokens.put(created.auth().get("client_token").getAsString(), namespace);
+      tokens.put(created.token(), namespace);
     }
     String snapshot = operator.snapshot("old.snap");
     tokens.forEach(
@@ -387,7 +387,7 @@ final class ConsequencesIT {
 
   private String createToken(String ttl) {
     JsonObject settings = Json.of("policies", List.of("app"), "ttl", ttl);
-    return admin.post("auth/token/create", settings).auth().get("client_token").getAsString();
+    return admin.createToken(settings);
   }
 
   private static boolean logsIn(BaoAnswer credentials) {

@@ -24,7 +24,7 @@ final class CopiedTokensIT {
   @AutoClose private final KeyedCluster target = new KeyedCluster(Unseal.SHAMIR, "");
 
   private static String create(BaoApi parent, String path, JsonObject settings) {
-    return parent.post(path, settings).auth().get("client_token").getAsString();
+    return parent.post(path, settings).token();
   }
 
   @Test

@@ -97,11 +97,7 @@ final class CopyOrMoveIT {
   private static String copyAndIssueBatchToken(KeyedCluster copy, KeyedCluster source) {
     copy.restore(source.snapshot(), source.input(), "--copy", "--no-backup");
     JsonObject request = Json.of("type", "batch", "policies", List.of("default"));
-    return copy.admin()
-        .post("auth/token/create-orphan", request)
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return copy.admin().post("auth/token/create-orphan", request).token();
   }
 
   /** The cluster's own key seals the file, as if a later server had written another order. */

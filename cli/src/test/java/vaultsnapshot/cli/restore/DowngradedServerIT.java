@@ -40,8 +40,7 @@ final class DowngradedServerIT {
   }
 
   private void restart() {
-    node.kill();
-    vault.cluster().startNode(node);
+    vault.cluster().restart(node);
     vault.cluster().leader();
   }
 

@@ -512,14 +512,12 @@ final class EverythingArrivesIT {
   }
 
   private static String token(BaoApi admin, String settings) {
-    return admin.post("auth/token/create", json(settings)).auth().get("client_token").getAsString();
+    return admin.createToken(json(settings));
   }
 
   private static List<String> keys(LocalCluster cluster) {
     ClusterKeys keys = cluster.keys();
-    return keys.threshold() == 0
-        ? List.of(LocalNode.sealKey(SEAL_KEY))
-        : keys.unsealKeys().subList(0, keys.threshold());
+    return keys.threshold() == 0 ? List.of(LocalNode.sealKey(SEAL_KEY)) : keys.quorum();
   }
 
   private static Map<String, String> variables(LocalCluster cluster, String token) {

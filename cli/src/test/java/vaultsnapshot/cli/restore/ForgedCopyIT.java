@@ -361,13 +361,7 @@ final class ForgedCopyIT {
 
   private static String batchToken(Cluster cluster) {
     JsonObject request = Json.of("type", "batch", "policies", List.of("default"));
-    return cluster
-        .server()
-        .admin()
-        .post("auth/token/create-orphan", request)
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return cluster.server().admin().post("auth/token/create-orphan", request).token();
   }
 
   private static CopySeal sealOfStaging(SealType seal) {

@@ -25,7 +25,7 @@ record Operator(LocalCluster cluster, Path folder) {
       Pattern.compile("unseal key (\\d) of \\d \\(hidden\\): \\z");
 
   List<String> keys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   String snapshot(String name) {

@@ -66,13 +66,7 @@ final class OwnKeysIT {
     String wrapping = production.admin().wrapped("auth/token/create", Json.of());
     snapshot = production.snapshot();
     productionTokens.add(
-        production
-            .admin()
-            .withToken(wrapping)
-            .post("sys/wrapping/unwrap")
-            .auth()
-            .get("client_token")
-            .getAsString());
+        production.admin().withToken(wrapping).post("sys/wrapping/unwrap").token());
     output = staging.restore(snapshot, production.input(), "--copy", "--no-backup");
   }
 
@@ -92,9 +86,7 @@ final class OwnKeysIT {
                         .post(
                             "auth/token/create-orphan",
                             Json.of("type", type, "policies", List.of("default")))
-                        .auth()
-                        .get("client_token")
-                        .getAsString()))
+                        .token()))
         .toList();
   }
 

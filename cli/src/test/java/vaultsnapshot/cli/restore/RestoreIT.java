@@ -208,13 +208,7 @@ final class RestoreIT {
     setup.policy("reader", "path \"app/*\" { capabilities = [\"read\"] }");
     JsonObject reader = new JsonObject();
     reader.add("policies", new Gson().toJsonTree(List.of("reader")));
-    String token =
-        production
-            .admin()
-            .post("auth/token/create", reader)
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = production.admin().createToken(reader);
     assertThat(cli(production, "production").run("snapshot").exitCode()).isZero();
     setup.policy("reader", "path \"app/*\" { capabilities = [\"deny\"] }");
     checkEveryNode(token, "app/db", 403);
@@ -269,8 +263,7 @@ final class RestoreIT {
             leader.address() + " failed before it replicated",
             "still has its old data",
             "Raft Applied Index");
-    leader.kill();
-    production.startNode(leader);
+    production.restart(leader);
     checkEveryNode(production.keys().rootToken(), "app/db", 200);
   }
 
@@ -361,8 +354,7 @@ final class RestoreIT {
               .filter(each -> each.address().equals(address))
               .findFirst()
               .orElseThrow();
-      node.kill();
-      production.startNode(node);
+      production.restart(node);
     }
     awaitAllNodes(token);
   }

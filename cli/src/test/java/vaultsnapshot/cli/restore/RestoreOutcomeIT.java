@@ -213,12 +213,7 @@ final class RestoreOutcomeIT {
             "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
     variables.put(
         "VAULT_TOKEN",
-        target
-            .admin()
-            .post("auth/token/create", Json.of("type", type, "policies", List.of("default")))
-            .auth()
-            .get("client_token")
-            .getAsString());
+        target.admin().createToken(Json.of("type", type, "policies", List.of("default"))));
   }
 
   private void awaitSecret() {

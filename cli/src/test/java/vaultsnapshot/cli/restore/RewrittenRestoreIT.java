@@ -249,11 +249,7 @@ final class RewrittenRestoreIT {
       ClusterKeys current = rekey(cluster);
       store.write("db", Map.of("value", "changed"));
       String newRoot =
-          admin
-              .post("auth/token/create-orphan", json("{'policies':['root'],'ttl':'1h'}"))
-              .auth()
-              .get("client_token")
-              .getAsString();
+          admin.post("auth/token/create-orphan", json("{'policies':['root'],'ttl':'1h'}")).token();
 
       List<String> answers = new ArrayList<>(keys(cluster));
       answers.addAll(current.unsealKeys());
@@ -356,7 +352,7 @@ final class RewrittenRestoreIT {
     List<String> lines = new ArrayList<>();
     for (LocalCluster cluster : clusters) {
       ClusterKeys keys = cluster.keys();
-      lines.addAll(keys.unsealKeys().subList(0, keys.threshold()));
+      lines.addAll(keys.quorum());
     }
     return lines;
   }

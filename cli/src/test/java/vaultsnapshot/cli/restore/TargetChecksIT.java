@@ -406,12 +406,7 @@ final class TargetChecksIT {
   private static String token(LocalCluster cluster, String name, String policy) {
     new BaoSetup(cluster.admin()).policy(name, policy);
     JsonObject request = Json.of("policies", List.of(name));
-    return cluster
-        .admin()
-        .post("auth/token/create", request)
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return cluster.admin().createToken(request);
   }
 
   private static String sealPolicy(String capability) {
@@ -458,7 +453,7 @@ final class TargetChecksIT {
   }
 
   private static List<String> unsealKeys(LocalCluster cluster) {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   private static Result succeed(Result result) {

@@ -234,8 +234,7 @@ final class UpgradeRollbackIT {
   }
 
   private static void restart() {
-    node.kill();
-    vault.cluster().startNode(node);
+    vault.cluster().restart(node);
     vault.cluster().leader();
   }
 

@@ -92,12 +92,7 @@ record EngineMistakes(OperatedCluster vault, String name) {
     vault.write(
         "auth/token/roles/" + name, "{'allowed_entity_aliases':'*','allowed_policies':'%s'}", name);
     String client =
-        vault
-            .admin()
-            .post("auth/token/create/" + name, Json.of("entity_alias", name))
-            .auth()
-            .get("client_token")
-            .getAsString();
+        vault.admin().post("auth/token/create/" + name, Json.of("entity_alias", name)).token();
     Supplier<String> sign =
         () ->
             vault

@@ -476,18 +476,14 @@ final class RevertIT {
     String token =
         vault
             .admin()
-            .post(
-                "auth/token/create",
+            .createToken(
                 Json.of(
                     "policies",
                     List.of(policy),
                     "no_default_policy",
                     lacksDefault,
                     "num_uses",
-                    100))
-            .auth()
-            .get("client_token")
-            .getAsString();
+                    100));
     variables.put("VAULT_TOKEN", token);
     Result run =
         command.equals("undo")

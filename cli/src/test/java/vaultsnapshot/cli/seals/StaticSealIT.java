@@ -262,12 +262,7 @@ final class StaticSealIT {
 
   private static void rotate(LocalCluster cluster, String key) {
     cluster.leader().configure(List.of(), key, "first");
-    restart(cluster);
-  }
-
-  private static void restart(LocalCluster cluster) {
-    cluster.nodes().getFirst().kill();
-    cluster.startNode(cluster.nodes().getFirst());
+    cluster.restart(cluster.nodes().getFirst());
   }
 
   private static List<String> keys(String... ids) {

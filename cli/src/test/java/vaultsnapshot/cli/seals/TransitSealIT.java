@@ -106,7 +106,7 @@ final class TransitSealIT {
     assertThat(succeed(cli(target, TRANSIT, "old,new").run(restore(snapshot))).out())
         .contains("Mode      A move");
 
-    restart(target);
+    target.restart(target.nodes().getFirst());
     assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
   }
 
@@ -150,7 +150,7 @@ final class TransitSealIT {
       cluster.leader();
       seals.remove(0);
       node.configure(List.of());
-      restart(cluster);
+      cluster.restart(cluster.nodes().getFirst());
       cluster.leader();
 
       // The keyring shows that both snapshots are this cluster's, so a search reads both.
@@ -167,7 +167,7 @@ final class TransitSealIT {
           cli(cluster, TRANSIT, "old,new")
               .run("restore", before, "--no-backup", "--confirm=127.0.0.1"));
 
-      restart(cluster);
+      cluster.restart(cluster.nodes().getFirst());
       assertThat(new KvStore(cluster.admin(), "kv").read("db")).contains(SECRET);
     }
   }
@@ -229,7 +229,7 @@ final class TransitSealIT {
         .as("before the node's restart")
         .contains("v1). If that version is disabled", "min_decryption_version");
 
-    restart(old);
+    old.restart(old.nodes().getFirst());
     assertThat(succeed(cli(old, TRANSIT, "old").run(dryRun)).out())
         .doesNotContain("will stay sealed");
 
@@ -269,12 +269,7 @@ final class TransitSealIT {
             "limited",
             "path \"%s\" { capabilities = [\"%s\"] }"
                 .formatted(path, String.join("\", \"", capabilities)));
-    return cluster
-        .admin()
-        .post("auth/token/create", Json.of("policies", List.of("limited")))
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return cluster.admin().createToken("limited");
   }
 
   @Test
@@ -310,11 +305,6 @@ final class TransitSealIT {
             PREFIX + "ADDR isn't set",
             PREFIX + "TOKEN isn't set")
         .doesNotContain("The snapshot");
-  }
-
-  private static void restart(LocalCluster cluster) {
-    cluster.nodes().getFirst().kill();
-    cluster.startNode(cluster.nodes().getFirst());
   }
 
   private static String[] restore(String snapshot) {

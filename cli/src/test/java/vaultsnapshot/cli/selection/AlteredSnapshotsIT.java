@@ -78,7 +78,7 @@ final class AlteredSnapshotsIT {
     BaoApi admin = production.admin();
     new BaoSetup(admin).kv("kv").write("db", OLD);
     new KvStore(admin, "kv").write("deleted", OLD);
-    String token = admin.post("auth/token/create-orphan").auth().get("client_token").getAsString();
+    String token = admin.post("auth/token/create-orphan").token();
     old = admin.snapshot(folder.resolve("old.snap"));
     admin.post("auth/token/revoke", Json.of("token", token));
     new KvStore(admin, "kv").delete("deleted");

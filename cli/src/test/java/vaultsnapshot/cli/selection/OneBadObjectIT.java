@@ -154,7 +154,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
   }
 
   private Result withKeys(int exitCode, String command) {
-    List<String> keys = cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    List<String> keys = cluster.keys().quorum();
     return runPlain(exitCode, keys, command.split(" ", -1));
   }
 

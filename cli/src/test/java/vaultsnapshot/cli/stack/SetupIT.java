@@ -106,8 +106,7 @@ final class SetupIT {
     assertThat(secret.keySet())
         .containsExactly("role_id", "secret_id", "ca_cert", "tls_server_name");
     assertThat(secret.get("ca_cert").getAsString()).isEqualToIgnoringWhitespace(cluster.ca().pem());
-    String token =
-        admin.post("auth/approle/login", secret).auth().get("client_token").getAsString();
+    String token = admin.post("auth/approle/login", secret).token();
     assertThat(admin.withToken(token).snapshot(folder.resolve("snapshot"))).isNotEmptyFile();
     assertThat(cli.out() + cli.err() + Files.readString(file))
         .doesNotContain(secret.get("secret_id").getAsString());
@@ -470,13 +469,7 @@ final class SetupIT {
         Json.of(
             "policy",
             "path \"*\" { capabilities = [\"read\"] }\npath \"sys/policies/*\" { capabilities = [\"create\", \"read\", \"update\"] }"));
-    variables.put(
-        "VAULT_TOKEN",
-        admin
-            .post("auth/token/create", Json.of("policies", List.of("half")))
-            .auth()
-            .get("client_token")
-            .getAsString());
+    variables.put("VAULT_TOKEN", admin.createToken("half"));
     cli = new TestCommandLine(variables);
     String state = state();
     assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
@@ -487,13 +480,7 @@ final class SetupIT {
 
   @Test
   void deniedReadNamesItsPath() {
-    variables.put(
-        "VAULT_TOKEN",
-        admin
-            .post("auth/token/create", Json.of("policies", List.of("default")))
-            .auth()
-            .get("client_token")
-            .getAsString());
+    variables.put("VAULT_TOKEN", admin.createToken("default"));
     cli = new TestCommandLine(variables);
     assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains(POLICY, ROLE).doesNotContainIgnoringCase("recover");

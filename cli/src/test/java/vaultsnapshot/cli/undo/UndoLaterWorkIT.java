@@ -358,8 +358,7 @@ final class UndoLaterWorkIT {
     vault.undo(around(() -> vault.move("limited", "elsewhere"))).assertExitCode(0);
 
     LocalNode node = vault.cluster().leader();
-    node.kill();
-    vault.cluster().startNode(node);
+    vault.cluster().restart(node);
     Waiting.until(
         "the node", Duration.ofMinutes(1), () -> vault.has("sys/quotas/rate-limit/limited"));
     assertThat(vault.read("sys/quotas/rate-limit/limited", "path")).isEqualTo("limited/");
@@ -416,14 +415,7 @@ final class UndoLaterWorkIT {
             .logIn("auth/moved/login/admin", "{'password':'secret'}")
             .get("client_token")
             .getAsString();
-    String child =
-        vault
-            .admin()
-            .withToken(token)
-            .post("auth/token/create")
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String child = vault.admin().withToken(token).post("auth/token/create").token();
 
     for (String own : List.of(token, child)) {
       assertThat(
@@ -448,9 +440,7 @@ final class UndoLaterWorkIT {
         vault
             .admin()
             .post("auth/token/create-orphan", Json.of("type", "batch", "policies", "all"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+            .token();
     String[] undo = with(new String[] {"undo"}, incident);
 
     assertThat(

@@ -2,12 +2,10 @@ package vaultsnapshot.support.damage;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
@@ -222,10 +220,7 @@ final class Victims {
     add(
         () -> {
           post("sys/remount", "{'from':'moved','to':'elsewhere'}");
-          Waiting.until(
-              "the engine has moved",
-              Duration.ofSeconds(30),
-              () -> admin.statusOf(namespace + "elsewhere/app").equals(Optional.of(200)));
+          admin.awaitStatus(namespace + "elsewhere/app", 200);
         },
         "~ @moved/ path @moved/ -> @elsewhere/");
   }

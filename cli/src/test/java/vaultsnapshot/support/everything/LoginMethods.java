@@ -105,7 +105,7 @@ final class LoginMethods {
 
   private void token(String name, String path, String settings) {
     String body = settings.replace("{", "{'policies':['default'],");
-    String token = data.send(path, body).auth().get("client_token").getAsString();
+    String token = data.send(path, body).token();
     data.works(
         "auth/token/create/" + name,
         api -> api.withToken(token).get(data.namespace() + "auth/token/lookup-self").isSuccess());

@@ -96,10 +96,7 @@ final class ProductFeatures {
         api -> {
           BaoApi kim =
               api.withToken(
-                  api.post("auth/userpass/login/kim", Json.of("password", "secret"))
-                      .auth()
-                      .get("client_token")
-                      .getAsString());
+                  api.post("auth/userpass/login/kim", Json.of("password", "secret")).token());
           return data.isVault()
               ? !kim.call(
                       "POST",

@@ -8,19 +8,16 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.LocalIssuer;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -150,10 +147,7 @@ public final class FieldTrials {
         (path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path,
         Json.of("type", type.replace("auth/", "")));
     if (type.equals("kv-v2")) {
-      Waiting.until(
-          "KV v2 answers",
-          Duration.ofSeconds(30),
-          () -> admin.statusOf(path + "/config").equals(Optional.of(200)));
+      admin.awaitStatus(path + "/config", 200);
     }
   }
 

@@ -3,9 +3,6 @@ package vaultsnapshot.support.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import java.time.Duration;
-import java.util.Optional;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
 public final class KvEngines {
@@ -20,10 +17,7 @@ public final class KvEngines {
     body.add("options", options);
     api.post("sys/mounts/" + path, body);
     if (version.equals("2")) {
-      Waiting.until(
-          path + ": KV v2 answers",
-          Duration.ofSeconds(30),
-          () -> api.statusOf(path + "/config").equals(Optional.of(200)));
+      api.awaitStatus(path + "/config", 200);
     }
   }
 

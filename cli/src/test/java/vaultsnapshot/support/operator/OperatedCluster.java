@@ -154,11 +154,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   /** Returns an orphan token with this policy and {@code default}. */
   public String logInWithPolicy(String policy) {
-    return admin()
-        .post("auth/token/create-orphan", Json.of("policies", List.of(policy)))
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return admin().post("auth/token/create-orphan", Json.of("policies", List.of(policy))).token();
   }
 
   /** Returns whether the token of a login may read a path. */
@@ -216,7 +212,7 @@ public final class OperatedCluster implements AutoCloseable {
   }
 
   public List<String> keys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   /**

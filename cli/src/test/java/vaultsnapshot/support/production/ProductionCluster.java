@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,7 +17,6 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.proxies.HaProxy;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -82,10 +80,7 @@ public final class ProductionCluster implements AutoCloseable {
     for (String namespace : namespaces(product)) {
       root.post(namespace + "sys/mounts/secret", Json.of("type", "kv-v2"));
       root.post(namespace + "sys/auth/approle", Json.of("type", "approle"));
-      Waiting.until(
-          "KV v2",
-          Duration.ofMinutes(1),
-          () -> root.statusOf(namespace + "secret/config").equals(Optional.of(200)));
+      root.awaitStatus(namespace + "secret/config", 200);
     }
     root.post("sys/mounts/apps", Json.of("type", "kv"));
     root.post("sys/auth/userpass", Json.of("type", "userpass"));
@@ -175,7 +170,7 @@ public final class ProductionCluster implements AutoCloseable {
   }
 
   public List<String> unsealKeys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   /** The clients run near the cluster, so they use the balancer without the slow link. */

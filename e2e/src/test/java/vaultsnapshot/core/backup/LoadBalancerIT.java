@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -56,10 +55,7 @@ final class LoadBalancerIT {
   @BeforeAll
   static void backUpBeforeAnyRestore() throws Exception {
     cluster = LocalCluster.builder().nodes(3).advertising(UNREACHABLE.address()).start();
-    BaoSetup setup = new BaoSetup(cluster.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
     for (int i = 0; i < 3; i++) {
       try (Relay ofConnections = Relay.balancing(cluster.addresses());
           FaultProxy ofRequests =

@@ -252,10 +252,7 @@ final class NodeOutageIT {
                 .nodes(3)
                 .advertising(SERVERS.add(new RefusingPort()).address())
                 .start());
-    BaoSetup setup = new BaoSetup(cluster.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
     cluster.admin().post("sys/mounts/secret", Json.of("type", "kv"));
     commands = new OutageCommands(cluster, folder);
     ROUTES.put("listed nodes", cluster.vaultAddress());

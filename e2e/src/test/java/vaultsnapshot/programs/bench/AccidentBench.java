@@ -4,16 +4,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.snapshots.KvSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -108,10 +105,7 @@ public final class AccidentBench {
   private static void loseSecrets(BenchCluster cluster, int count) throws IOException {
     BaoApi api = cluster.api();
     api.post("sys/mounts/secret", Json.of("type", "kv-v2"));
-    Waiting.until(
-        "KV v2 answers",
-        Duration.ofSeconds(30),
-        () -> api.statusOf("secret/config").equals(Optional.of(200)));
+    api.awaitStatus("secret/config", 200);
     api.post("secret/data/kept", Json.of("data", Json.of("password", "1")));
     byte[] key = OpenableSnapshots.combine(cluster.unsealKeys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(cluster.snapshot("base.snap"));

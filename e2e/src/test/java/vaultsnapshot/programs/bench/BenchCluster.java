@@ -29,7 +29,7 @@ record BenchCluster(LocalCluster server, WorkFolder folder) implements AutoClose
   }
 
   List<String> unsealKeys() {
-    return server.keys().unsealKeys().subList(0, server.keys().threshold());
+    return server.keys().quorum();
   }
 
   /** Runs a shell's command with the variables of the {@code vault} command. */

@@ -140,12 +140,7 @@ public final class LostWritesTrial {
         BaoAnswer login =
             client.call(
                 "POST", "auth/userpass/login/ann", Optional.of(Json.of("password", "secret")));
-        yield confirmed(
-            "a login",
-            login,
-            () ->
-                finds(
-                    "auth/token/lookup", "token", login.auth().get("client_token").getAsString()));
+        yield confirmed("a login", login, () -> finds("auth/token/lookup", "token", login.token()));
       }
       default -> {
         BaoAnswer user = client.call("GET", DynamicUsers.PATH, Optional.empty());

@@ -53,8 +53,7 @@ public final class PathsBench {
       throws IOException, InterruptedException {
     List<String> paths = IntStream.range(first, first + count).mapToObj(PathsBench::path).toList();
     paths.forEach(openBao.admin()::delete);
-    List<String> answers =
-        new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+    List<String> answers = new ArrayList<>(openBao.keys().quorum());
     answers.add("yes");
     Cost cost =
         Cost.ofCommand(

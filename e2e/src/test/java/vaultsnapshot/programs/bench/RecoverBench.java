@@ -4,17 +4,14 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -47,10 +44,7 @@ public final class RecoverBench {
         mount.addProperty("type", engine.equals("secret") ? "kv-v2" : "kv");
         api.post("sys/mounts/" + engine, mount);
       }
-      Waiting.until(
-          "KV v2 answers",
-          Duration.ofSeconds(30),
-          () -> api.statusOf("secret/config").equals(Optional.of(200)));
+      api.awaitStatus("secret/config", 200);
       Random random = new Random(1);
       byte[] value = new byte[LARGE_BYTES];
       for (int i = 0; i < largeSecrets; i++) {

@@ -6,11 +6,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.ParallelCalls;
@@ -18,7 +16,6 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.production.SlowLink;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -54,10 +51,7 @@ public final class SlowRecoverBench {
   private void run(SlowLink link) throws IOException, InterruptedException {
     BaoApi admin = cluster.admin();
     admin.post("sys/mounts/secret", Json.of("type", "kv-v2"));
-    Waiting.until(
-        "KV v2",
-        Duration.ofMinutes(1),
-        () -> admin.statusOf("secret/config").equals(Optional.of(200)));
+    admin.awaitStatus("secret/config", 200);
     IntStream.range(0, secrets)
         .parallel()
         .forEach(i ->

@@ -178,7 +178,7 @@ public final class Demo {
   /** Shows and runs a command. It gets the unseal keys, and then a yes. */
   private Result type(String... arguments) {
     ClusterKeys keys = vault.keys();
-    List<String> answers = new ArrayList<>(keys.unsealKeys().subList(0, keys.threshold()));
+    List<String> answers = new ArrayList<>(keys.quorum());
     answers.add("yes");
     showCommand(arguments);
     return command.answer(answers, arguments);

@@ -2,7 +2,6 @@ package vaultsnapshot.programs.demo;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
@@ -31,11 +30,7 @@ record DemoCluster(LocalCluster vault) {
 
   /** Creates the login and the bucket, and returns the function's variables. */
   Map<String, String> install() {
-    BaoSetup setup = new BaoSetup(vault.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    BaoSetup.AppRole role = new BaoSetup(vault.admin()).snapshotRole("snapshot");
     JsonObject credentials = new JsonObject();
     credentials.addProperty("role_id", role.roleId());
     credentials.addProperty("secret_id", role.secretId());

@@ -87,7 +87,7 @@ public final class Playground {
 
     WorkFolder folder = WorkFolder.temporary("playground");
     Path home = folder.folder("home");
-    String keys = String.join("\n", vault.keys().unsealKeys().subList(0, vault.keys().threshold()));
+    String keys = String.join("\n", vault.keys().quorum());
     Files.writeString(home.resolve("unseal-keys"), keys + "\n");
     Files.writeString(
         home.resolve("web-login.json"),

@@ -340,10 +340,7 @@ public final class Drill implements AutoCloseable {
       if (block.contains("vault login")) {
         // An unsealed node answers 500 until the election is over.
         BaoApi first = cluster.nodes().getFirst().api().withToken(token);
-        Waiting.until(
-            "an active node",
-            LIMIT,
-            () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
+        first.awaitStatus("auth/token/lookup-self", 200);
       }
       output = host.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
       if (block.contains("vault-snapshot restore") && restores(block)) {

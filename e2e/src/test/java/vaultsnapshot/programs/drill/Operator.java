@@ -2,13 +2,10 @@ package vaultsnapshot.programs.drill;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.shell.Terminal;
@@ -87,10 +84,7 @@ final class Operator {
     if (block.contains("vault login")) {
       // An unsealed node responds with 500 until the election is over.
       BaoApi first = cluster.nodes().getFirst().api().withToken(token);
-      Waiting.until(
-          "an active node",
-          Duration.ofMinutes(2),
-          () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
+      first.awaitStatus("auth/token/lookup-self", 200);
     }
     System.out.println("$ " + commands);
     String screen =

@@ -51,8 +51,7 @@ final class RollbackDrillIT {
         PostgresServer postgres = PostgresServer.start()) {
       upgrade(started, postgres);
       // This root token is newer than the snapshot, so the plan lists it under Orphaned.
-      operator.useToken(
-          operator.api().post("auth/token/create-orphan").auth().get("client_token").getAsString());
+      operator.useToken(operator.api().post("auth/token/create-orphan").token());
       work();
 
       keepSnapshot(pages);

@@ -304,8 +304,7 @@ final class RunbookChainsIT {
     operator.useKeys(
         KeyedCluster.rekey(
             Product.chosen(), Unseal.SHAMIR, exposed, operator.keys().subList(0, 2)));
-    operator.useToken(
-        exposed.post("auth/token/create-orphan").auth().get("client_token").getAsString());
+    operator.useToken(exposed.post("auth/token/create-orphan").token());
     exposed.post("auth/token/revoke-self");
     return rotated;
   }

@@ -86,12 +86,7 @@ final class TerraformProject implements AutoCloseable {
                 .map(name -> rules.replace("vault-snapshot", name))
                 .collect(Collectors.joining("\n")));
     JsonObject policies = Json.of("policies", List.of("terraform"));
-    return vault
-        .admin()
-        .post("auth/token/create", policies)
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return vault.admin().createToken(policies);
   }
 
   Path resolve(String name) {

@@ -53,7 +53,7 @@ public final class TryArchive {
       run("vault-snapshot snapshot", List.of(), environment, folder);
       store.delete("app/db");
       assertThat(store.read("app/db")).isEmpty();
-      List<String> answers = new ArrayList<>(keys.unsealKeys().subList(0, keys.threshold()));
+      List<String> answers = new ArrayList<>(keys.quorum());
       answers.add("yes");
       run("vault-snapshot recover kv/app/db", answers, environment, folder);
 

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import org.yaml.snakeyaml.Yaml;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
@@ -193,11 +192,7 @@ public final class TryModule {
   }
 
   private BaoSetup.AppRole createOwnSecret() throws IOException {
-    BaoSetup setup = new BaoSetup(vault.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    BaoSetup.AppRole role = new BaoSetup(vault.admin()).snapshotRole("snapshot");
     JsonObject secret = Json.of("role_id", role.roleId(), "secret_id", role.secretId());
     secret.addProperty("ca_cert", project.read("vault-ca.pem"));
     aws.secretsManager()

@@ -64,11 +64,7 @@ final class AwsIamLoginIT {
     folder = WorkFolder.temporary("iam");
     cluster = LocalCluster.builder().product(Product.VAULT).start();
     globalSts = startSts("us-east-1");
-    BaoSetup setup = new BaoSetup(cluster.admin());
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    BaoSetup.AppRole role = new BaoSetup(cluster.admin()).snapshotRole("snapshot");
     LocalAws aws = LocalAws.shared();
     SecretStore store = new SecretStore(aws.secretsManager(), "iam-" + UUID.randomUUID());
     String content = Json.of("role_id", role.roleId(), "secret_id", role.secretId()).toString();

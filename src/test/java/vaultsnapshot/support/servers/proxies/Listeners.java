@@ -15,7 +15,6 @@ import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.LocalCluster;
-import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** One real server with many listeners, and an nginx with many servers in front of it. */
 public final class Listeners implements AutoCloseable {
@@ -67,11 +66,7 @@ public final class Listeners implements AutoCloseable {
 
   /** Restarts the server with the added listeners, and starts nginx. */
   public void start() {
-    LocalNode node = cluster.nodes().getFirst();
-    node.kill();
-    node.configure(List.of());
-    cluster.startNode(node);
-    cluster.leader();
+    cluster.reconfigure();
     folder.write(
         "nginx.conf",
         """

@@ -27,6 +27,11 @@ public record BaoAnswer(int status, JsonObject body) {
     return body.getAsJsonObject("auth");
   }
 
+  /** Returns the token of a login. */
+  public String token() {
+    return auth().get("client_token").getAsString();
+  }
+
   /** Returns a list of strings from the body. */
   public List<String> strings(String name) {
     return strings(body.getAsJsonArray(name));

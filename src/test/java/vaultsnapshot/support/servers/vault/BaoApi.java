@@ -17,6 +17,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.TestServerException;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Administers an OpenBao node over its HTTP API. Paths don't include {@code /v1/}.
@@ -103,6 +104,16 @@ public final class BaoApi {
     return wrapping.post(path, body).body().getAsJsonObject("wrap_info").get("token").getAsString();
   }
 
+  /** Creates a child token with this policy and {@code default}. */
+  public String createToken(String policy) {
+    return createToken(Json.of("policies", List.of(policy)));
+  }
+
+  /** Creates a child token. */
+  public String createToken(JsonObject settings) {
+    return post("auth/token/create", settings).token();
+  }
+
   /** Sends a GET request. */
   public BaoAnswer get(String path) {
     return checked("GET", path, Optional.empty());
@@ -167,6 +178,14 @@ public final class BaoApi {
     } catch (TestServerException unreachable) {
       return Optional.empty();
     }
+  }
+
+  /** Waits until a GET request for the path gets this status. */
+  public void awaitStatus(String path, int status) {
+    Waiting.until(
+        "%d from %s/v1/%s".formatted(status, address, path),
+        REQUEST_TIMEOUT,
+        () -> statusOf(path).equals(Optional.of(status)));
   }
 
   /** Sends a GET request whose answer has no end. The caller closes it. */

@@ -30,6 +30,13 @@ public final class BaoSetup {
     policy(SNAPSHOT_POLICY, InstallGuide.read().policy().hcl());
   }
 
+  /** Creates an AppRole with the manual's policy, in a new auth method at {@code approle/}. */
+  public AppRole snapshotRole(String name) {
+    snapshotPolicy();
+    enableAuth("approle", "approle");
+    return appRole("approle", name, List.of(SNAPSHOT_POLICY), Map.of());
+  }
+
   /** Creates or replaces a policy. */
   public void policy(String name, String hcl) {
     api.put("sys/policies/acl/" + name, json(Map.of("policy", hcl)));

@@ -15,6 +15,11 @@ public record ClusterKeys(
     this(rootToken, unsealKeys, threshold, List.of());
   }
 
+  /** Returns as many unseal keys as a node or the CLI needs. */
+  public List<String> quorum() {
+    return unsealKeys.subList(0, threshold);
+  }
+
   @Override
   public String toString() {
     return "ClusterKeys[" + threshold + " of " + unsealKeys.size() + ", redacted]";

@@ -193,6 +193,21 @@ public final class LocalCluster implements AutoCloseable {
     return (isKnown ? nodes.getFirst() : leader()).api().withToken(keys.rootToken());
   }
 
+  /** Kills a node, and starts and unseals it again. */
+  public void restart(LocalNode node) {
+    node.kill();
+    startNode(node);
+  }
+
+  /** Restarts a single node with the builder's current settings, and waits until it is active. */
+  public void reconfigure() {
+    LocalNode node = nodes.getFirst();
+    node.kill();
+    node.configure(List.of());
+    startNode(node);
+    leader();
+  }
+
   /** Starts a killed node and unseals it. */
   public void startNode(LocalNode node) {
     node.start();

@@ -180,7 +180,7 @@ public final class LocalNode {
   /** Sends the unseal keys. The server isn't ready immediately after that. */
   public void unseal(ClusterKeys keys) {
     seenAsLeader = Instant.MIN;
-    for (String key : keys.unsealKeys().subList(0, keys.threshold())) {
+    for (String key : keys.quorum()) {
       JsonObject body = new JsonObject();
       body.addProperty("key", key);
       api.post("sys/unseal", body);

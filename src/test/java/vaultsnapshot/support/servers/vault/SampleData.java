@@ -50,7 +50,7 @@ public final class SampleData {
   /** Checks that all of it works in another cluster. */
   public void assertUsable(BaoApi admin) {
     BaoAnswer login = admin.post("auth/people/login/ann", json("{'password':'secret'}"));
-    BaoApi user = admin.withToken(login.auth().get("client_token").getAsString());
+    BaoApi user = admin.withToken(login.token());
     assertThat(new KvStore(user, "app").read("db")).isEqualTo(Optional.of(SECRET));
     assertThat(
             admin

@@ -158,13 +158,7 @@ final class AccessIT {
     vault.write(
         "sys/policies/acl/policies",
         "{'policy':'path \"sys/policies/*\" { capabilities = [\"create\",\"read\",\"update\"] }'}");
-    String token =
-        vault
-            .admin()
-            .post("auth/token/create", OperatedCluster.json("{'policies':['policies']}"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = vault.admin().createToken(OperatedCluster.json("{'policies':['policies']}"));
     JsonPlan limited =
         changingAccess(vault.recover(vault.withToken(token), from, path, "--json"), path);
     assertThat(limited.change(path).get("attachments"))
@@ -354,13 +348,7 @@ final class AccessIT {
         "{'policy':'path \"*\" { capabilities = [\"create\",\"read\",\"update\",\"delete\",\"list\",\"sudo\"] }'}");
     List<String> tokens =
         Stream.of("8s", "1h")
-            .map(ttl ->
-                vault
-                    .admin()
-                    .post("auth/token/create", Json.of("policies", List.of("all"), "ttl", ttl))
-                    .auth()
-                    .get("client_token")
-                    .getAsString())
+            .map(ttl -> vault.admin().createToken(Json.of("policies", List.of("all"), "ttl", ttl)))
             .toList();
     Instant end = Instant.now().plusSeconds(9);
     // The time of a snapshot is rounded to seconds.

@@ -86,14 +86,7 @@ final class AdministratorIT {
   }
 
   private void useNewToken(JsonObject settings) {
-    token =
-        vault
-            .admin()
-            .withToken(token)
-            .post("auth/token/create", settings)
-            .auth()
-            .get("client_token")
-            .getAsString();
+    token = vault.admin().withToken(token).createToken(settings);
   }
 
   private static String rule(String path, String capabilities) {

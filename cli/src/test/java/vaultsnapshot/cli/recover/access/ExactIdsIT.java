@@ -583,13 +583,9 @@ final class ExactIdsIT {
         vault
             .admin()
             .withToken(token)
-            .post(
-                "auth/token/create",
+            .createToken(
                 OperatedCluster.json(
-                    "{'no_parent':true,'no_default_policy':true,'policies':['admin'],'ttl':'1h'}"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+                    "{'no_parent':true,'no_default_policy':true,'policies':['admin'],'ttl':'1h'}"));
     vault
         .recover(
             vault.withToken(orphan),

@@ -53,13 +53,7 @@ final class PermissionsIT {
   private static TestCommandLine with(String policy) {
     String name = "operator" + ++policies;
     vault.admin().post("sys/policies/acl/" + name, Json.of("policy", policy));
-    return vault.withToken(
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("policies", List.of(name)))
-            .auth()
-            .get("client_token")
-            .getAsString());
+    return vault.withToken(vault.admin().createToken(name));
   }
 
   private static TestCommandLine with(RequiredCapabilities task, String... mounts) {

@@ -114,13 +114,7 @@ final class RolesWithoutPauseIT {
         .policy(
             "operator",
             "path \"sys/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
-    String token =
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("policies", List.of("operator")))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = vault.admin().createToken("operator");
 
     assertThat(
             JsonPlan.of(run(vault.withToken(token), "undo", "--json --dry-run"), 0)

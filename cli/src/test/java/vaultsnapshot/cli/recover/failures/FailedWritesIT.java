@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,7 +33,6 @@ import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.FaultyConnection.Fault;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.Product;
@@ -422,20 +419,8 @@ final class FailedWritesIT {
       pair.admin().post(policy, Json.of("policy", ADMIN, "cas", 1));
       pair.delete("identity/entity/name/ann");
       BaoApi standby =
-          pair.cluster()
-              .standbys()
-              .getFirst()
-              .api()
-              .withToken(
-                  pair.admin()
-                      .post("auth/token/create", Json.of("policies", List.of(name)))
-                      .auth()
-                      .get("client_token")
-                      .getAsString());
-      Waiting.until(
-          "the wide policy",
-          Duration.ofSeconds(30),
-          () -> standby.statusOf("sys/mounts").equals(Optional.of(200)));
+          pair.cluster().standbys().getFirst().api().withToken(pair.admin().createToken(name));
+      standby.awaitStatus("sys/mounts", 200);
 
       assertThat(pair.undo(snapshot).assertExitCode(0).output()).doesNotContain("restart");
 

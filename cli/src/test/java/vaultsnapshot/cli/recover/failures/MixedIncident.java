@@ -292,7 +292,7 @@ final class MixedIncident implements AutoCloseable {
                 .withToken("")
                 .call("POST", "auth/apps/login", Optional.of(Json.of("role_id", user))))
         .filter(BaoAnswer::isSuccess)
-        .map(login -> login.auth().get("client_token").getAsString());
+        .map(login -> login.token());
   }
 
   /** Returns a request's path without the IDs, which differ from one incident to the next. */

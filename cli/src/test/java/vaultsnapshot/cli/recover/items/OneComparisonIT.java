@@ -238,13 +238,7 @@ final class OneComparisonIT {
     String before = vault.snapshot();
     vault.delete("own/metadata/config");
     vault.write("own/config", "{'max_versions':3}");
-    String token =
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("policies", List.of("own")))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = vault.admin().createToken("own");
 
     assertThat(
             vault

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -41,7 +40,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.KvEngines;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
@@ -191,10 +189,7 @@ final class RecoverEnginesIT {
     String file = snapshot("upgraded");
     api.delete("upgraded/text");
     api.post("sys/mounts/upgraded/tune", json("{'options': {'version': '2'}}"));
-    Waiting.until(
-        "the upgrade",
-        Duration.ofSeconds(30),
-        () -> api.statusOf("upgraded/data/number").equals(Optional.of(200)));
+    api.awaitStatus("upgraded/data/number", 200);
     api.post("upgraded/metadata/text", json("{'delete_version_after': '1h'}"));
     assertThat(recover("upgraded/", file, "yes", "--json")).as(cli::err).isZero();
     assertThat(plan().notes("upgraded/text")).contains(SideEffect.DELETED_AFTER.note("1h0m0s"));
@@ -766,12 +761,7 @@ final class RecoverEnginesIT {
         path "partly/free" { capabilities = ["read", "create", "update"] }
         """);
     api.post("sys/policies/acl/partly", policy);
-    String token =
-        api.post("auth/token/create", json("{'policies': ['partly']}"))
-            .body()
-            .getAsJsonObject("auth")
-            .get("client_token")
-            .getAsString();
+    String token = api.createToken(json("{'policies': ['partly']}"));
 
     Map<String, String> variables = new HashMap<>(variables());
     variables.put("VAULT_TOKEN", token);
@@ -962,10 +952,7 @@ final class RecoverEnginesIT {
     api.post("sys/namespaces/team");
     api.post("team/sys/namespaces/child");
     api.post("team/child/sys/mounts/secret", json("{'type': 'kv', 'options': {'version': '2'}}"));
-    Waiting.until(
-        "KV v2 answers",
-        Duration.ofSeconds(30),
-        () -> api.statusOf("team/child/secret/config").equals(Optional.of(200)));
+    api.awaitStatus("team/child/secret/config", 200);
     api.post("team/child/secret/data/app", json("{'data': {'password': 'old'}}"));
     String file = snapshot("namespace");
     api.delete("team/child/sys/mounts/secret");
@@ -1008,8 +995,7 @@ final class RecoverEnginesIT {
 
   /** Returns the unseal keys, followed by the answers to the questions. */
   private static List<String> answers(String... answers) {
-    List<String> all =
-        new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+    List<String> all = new ArrayList<>(openBao.keys().quorum());
     all.addAll(List.of(answers));
     return all;
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.OperatedCluster.json;
 
 import com.google.gson.JsonObject;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,6 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -100,10 +98,7 @@ final class RecoverEverythingIT {
             "kv2/data/app/db",
             "auth/approle/role/app",
             "kv1/app")) {
-      Waiting.until(
-          node.id() + " answers " + path,
-          Duration.ofMinutes(1),
-          () -> api.statusOf(path).equals(Optional.of(200)));
+      api.awaitStatus(path, 200);
     }
   }
 
@@ -157,7 +152,7 @@ final class RecoverEverythingIT {
             : "sys/rotate/root/";
     JsonObject answer =
         content(admin.post(path + "init", json("{'secret_shares': 1, 'secret_threshold': 1}")));
-    for (String key : cluster.keys().unsealKeys().subList(0, cluster.keys().threshold())) {
+    for (String key : cluster.keys().quorum()) {
       answer =
           content(
               admin.post(

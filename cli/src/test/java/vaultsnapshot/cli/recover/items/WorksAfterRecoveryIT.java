@@ -230,10 +230,6 @@ final class WorksAfterRecoveryIT {
   }
 
   private static String createToken(BaoApi parent, String ttl) {
-    return parent
-        .post("auth/token/create", Json.of("ttl", ttl))
-        .auth()
-        .get("client_token")
-        .getAsString();
+    return parent.createToken(Json.of("ttl", ttl));
   }
 }

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -166,14 +165,7 @@ path "kv/data/*" { capabilities = ["read", "update"] }
 path "kv/metadata/*" { capabilities = ["read"] }\
 """);
     Map<String, String> limited = new HashMap<>(variables);
-    limited.put(
-        "VAULT_TOKEN",
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("policies", List.of("app")))
-            .auth()
-            .get("client_token")
-            .getAsString());
+    limited.put("VAULT_TOKEN", vault.admin().createToken("app"));
     CommandRunner app = new CommandRunner(limited);
 
     app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "staging")

@@ -132,8 +132,7 @@ final class FieldsAndVersionsIT {
 
   private static void putAsDeployJob(String name) {
     JsonObject request = Json.of("display_name", "deploy");
-    String token =
-        vault.admin().post("auth/token/create", request).auth().get("client_token").getAsString();
+    String token = vault.admin().createToken(request);
     vault.admin().withToken(token).post("secret/data/" + name, Json.of("data", json(OLD)));
   }
 
@@ -496,9 +495,7 @@ final class FieldsAndVersionsIT {
         .policy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
     JsonObject request = Json.of("policies", List.of("secrets"), "no_default_policy", true);
     Map<String, String> variables = new HashMap<>(cluster.variables());
-    variables.put(
-        "VAULT_TOKEN",
-        vault.admin().post("auth/token/create", request).auth().get("client_token").getAsString());
+    variables.put("VAULT_TOKEN", vault.admin().createToken(request));
 
     vault
         .run(

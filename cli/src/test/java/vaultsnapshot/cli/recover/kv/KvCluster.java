@@ -32,7 +32,7 @@ final class KvCluster implements AutoCloseable {
   }
 
   List<String> keys() {
-    return server.keys().unsealKeys().subList(0, server.keys().threshold());
+    return server.keys().quorum();
   }
 
   /** Returns the unseal keys, followed by the answer to the question. */

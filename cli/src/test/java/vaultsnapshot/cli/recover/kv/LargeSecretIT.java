@@ -13,7 +13,6 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.LocalCluster;
-import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** A secret with 600 fields, which OpenBao refuses in one request unless its limit is raised. */
 final class LargeSecretIT {
@@ -59,11 +58,7 @@ final class LargeSecretIT {
   private static void restartWith(Optional<Integer> limit) {
     LIMITS.remove(SETTING);
     limit.ifPresent(strings -> LIMITS.addProperty(SETTING, strings));
-    LocalNode node = vault.cluster().nodes().getFirst();
-    node.kill();
-    node.configure(List.of());
-    vault.cluster().startNode(node);
-    vault.cluster().leader();
+    vault.cluster().reconfigure();
   }
 
   private static Result recover() {

@@ -121,13 +121,7 @@ final class SameRulesIT {
     vault.write(
         "sys/policies/acl/limited",
         "{'policy':'path \"limited/*\" { capabilities = [\"create\",\"read\",\"update\",\"list\"] }'}");
-    String token =
-        vault
-            .admin()
-            .post("auth/token/create", json("{'policies':['limited']}"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = vault.admin().createToken(json("{'policies':['limited']}"));
     String snapshot = vault.snapshot();
     vault.delete(engine + "/metadata/db");
 

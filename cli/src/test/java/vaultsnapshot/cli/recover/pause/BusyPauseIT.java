@@ -214,10 +214,7 @@ final class BusyPauseIT {
   private static void awaitStatus(List<BaoApi> clients, int status) {
     for (BaoApi client : clients) {
       for (String path : List.of("secret/none", "secret/none", ROLE, ROLE)) {
-        Waiting.until(
-            "the status " + status,
-            Duration.ofMinutes(1),
-            () -> client.statusOf(path).equals(Optional.of(status)));
+        client.awaitStatus(path, status);
       }
     }
   }
@@ -235,11 +232,6 @@ final class BusyPauseIT {
             path "sys/metrics" { capabilities = ["deny"] }
             """);
     return vault.withToken(
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("ttl", "1h", "policies", "no-metrics"))
-            .auth()
-            .get("client_token")
-            .getAsString());
+        vault.admin().createToken(Json.of("ttl", "1h", "policies", "no-metrics")));
   }
 }

@@ -102,16 +102,11 @@ final class PauseFailuresIT {
               "The node " + standby.id(), "caught up", "even if you have just started it");
       assertThat(cli.err()).containsOnlyOnce("The node ");
       // At its first start, it loads the mounts that it had before it went down.
-      standby.kill();
-      cluster.startNode(standby);
+      cluster.restart(standby);
       awaitData(standby);
-      standby.kill();
-      cluster.startNode(standby);
+      cluster.restart(standby);
       BaoApi restarted = standby.api().withToken(cluster.keys().rootToken());
-      Waiting.until(
-          "the recovered user on the standby",
-          Duration.ofMinutes(1),
-          () -> restarted.statusOf("auth/userpass/users/ann").equals(Optional.of(200)));
+      restarted.awaitStatus("auth/userpass/users/ann", 200);
       standby.kill();
       deleteBackup();
       cluster.admin().delete("sys/auth/userpass");

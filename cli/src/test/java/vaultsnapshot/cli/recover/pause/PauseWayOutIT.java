@@ -89,8 +89,7 @@ final class PauseWayOutIT {
     vault.leavePause();
     clearExemptPaths();
     LocalNode node = vault.cluster().leader();
-    node.kill();
-    vault.cluster().startNode(node);
+    vault.cluster().restart(node);
     assertThat(isPaused(vault.admin(), "sys/mounts")).isTrue();
 
     assertThat(endPause().assertExitCode(3).output())
@@ -148,7 +147,7 @@ final class PauseWayOutIT {
             .admin()
             .fromAddress(machine)
             .post("auth/userpass/login/ann", json("{'password':'secret'}"));
-    variables.put("VAULT_TOKEN", login.auth().get("client_token").getAsString());
+    variables.put("VAULT_TOKEN", login.token());
     TestCommandLine cli = new TestCommandLine(variables);
 
     assertThat(cli.run(List.of(), "end-pause", "--yes")).as(cli::err).isZero();
@@ -172,7 +171,7 @@ final class PauseWayOutIT {
             """
                 .formatted(readOnly));
     BaoAnswer created = vault.admin().post("auth/token/create", json("{'policies':['partial']}"));
-    TestCommandLine cli = vault.withToken(created.auth().get("client_token").getAsString());
+    TestCommandLine cli = vault.withToken(created.token());
     vault.leavePause();
 
     int exitCode = cli.run(List.of(), "end-pause", "--yes");

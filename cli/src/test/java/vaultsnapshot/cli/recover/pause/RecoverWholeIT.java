@@ -138,10 +138,7 @@ final class RecoverWholeIT {
     assertOwnLimits();
 
     api.restore(Path.of(PrintedCommand.backupIn(cli.out()).orElseThrow()), false);
-    Waiting.until(
-        "the backup's data",
-        Duration.ofMinutes(1),
-        () -> api.statusOf("auth/userpass/users/ann").equals(Optional.of(404)));
+    api.awaitStatus("auth/userpass/users/ann", 404);
     assertThat(api.list("busy")).contains("late");
   }
 
@@ -256,14 +253,11 @@ final class RecoverWholeIT {
     static void killAndEndThePause() throws InterruptedException {
       api.delete("sys/auth/userpass");
       new BaoSetup(api).policy("admin", ADMIN);
-      String token = newToken("admin");
+      String token = api.createToken("admin");
       colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
       CommandLineProcess.Running running =
           new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
-      Waiting.until(
-          "the pause",
-          Duration.ofMinutes(1),
-          () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
+      api.awaitStatus("sys/mounts", 429);
       running.process().destroyForcibly().waitFor();
       paused = api.snapshot(folder.resolve("paused.snap")).toString();
 
@@ -330,7 +324,7 @@ final class RecoverWholeIT {
     @Test
     void restoreWithATokenThatTheBackupLacksNamesEndPause() {
       TestCommandLine lockedOut =
-          new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("admin"))));
+          new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createToken("admin"))));
 
       assertThat(lockedOut.run(List.of(), restore())).isEqualTo(ExitCode.FAILED);
 
@@ -395,7 +389,7 @@ final class RecoverWholeIT {
 
     new BaoSetup(api)
         .policy("blind", ADMIN + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
-    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("blind"))));
+    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createToken("blind"))));
 
     assertThat(recover("--dry-run")).as(cli::err).isZero();
     assertThat(cli.out())
@@ -560,13 +554,6 @@ final class RecoverWholeIT {
     assertThat(api.get("busy/earlier").data()).isEqualTo(Json.of("value", "old"));
   }
 
-  private static String newToken(String policy) {
-    return api.post("auth/token/create", Json.of("policies", List.of(policy)))
-        .auth()
-        .get("client_token")
-        .getAsString();
-  }
-
   private static boolean annCanLogIn() {
     return api.call("POST", "auth/userpass/login/ann", Optional.of(json("{'password': 'secret'}")))
         .isSuccess();
@@ -590,7 +577,7 @@ final class RecoverWholeIT {
   }
 
   private static List<String> keys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    return cluster.keys().quorum();
   }
 
   private static Map<String, String> variables(Map<String, String> others) {

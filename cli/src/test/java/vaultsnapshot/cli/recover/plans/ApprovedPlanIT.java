@@ -129,13 +129,7 @@ final class ApprovedPlanIT {
             Json.of(
                 "policy",
                 "path \"%s/+/a\" { capabilities = [\"read\", \"update\"] }".formatted(name)));
-    String token =
-        vault
-            .admin()
-            .post("auth/token/create", Json.of("policies", List.of(name)))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String token = vault.admin().createToken(name);
 
     JsonPlan result = JsonPlan.of(apply(vault.withToken(token), "recover"), evicts ? 3 : 0);
     assertThat(result.status()).isEqualTo(evicts ? "out-of-date" : "complete");

@@ -128,9 +128,7 @@ final class SimulatedOperator {
             .post(
                 "auth/token/create/operator",
                 Json.of("entity_alias", "operator", "policies", List.of("default")))
-            .auth()
-            .get("client_token")
-            .getAsString();
+            .token();
   }
 
   private void put(String policy, String text) {

@@ -142,9 +142,7 @@ final class DamagedRecordsIT {
   private static String token(BaoApi parent, String endpoint, String name) {
     return parent
         .post("auth/token/" + endpoint, Json.of("ttl", "1h", "display_name", name))
-        .auth()
-        .get("client_token")
-        .getAsString();
+        .token();
   }
 
   private static boolean works(String token) {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +17,6 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -54,10 +52,7 @@ final class ExpiredSecretsIT {
   private static void enableWithSecrets(BaoApi api, String namespace, String name, String... ttls) {
     api.post(namespace + "sys/mounts/" + name, Json.of("type", "kv-v2"));
     String mount = namespace + name;
-    Waiting.until(
-        "KV v2 responds",
-        Duration.ofSeconds(30),
-        () -> api.statusOf(mount + "/config").equals(Optional.of(200)));
+    api.awaitStatus(mount + "/config", 200);
     for (String ttl : ttls) {
       api.post(mount + "/metadata/" + ttl, Json.of("delete_version_after", ttl));
       api.post(mount + "/data/" + ttl, Json.of("data", Json.of("password", "1")));

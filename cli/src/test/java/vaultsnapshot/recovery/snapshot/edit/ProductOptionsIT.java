@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,7 +34,6 @@ import vaultsnapshot.recovery.snapshot.products.PolicyText;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions.Option;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
@@ -165,10 +163,7 @@ final class ProductOptionsIT {
             options(admin.get("auth/jwt/role/a?help=1").body().getAsJsonObject("openapi"))
                 .get("role/*"));
         DESCRIBED.put(product, options);
-        Waiting.until(
-            "KV v2 answers",
-            Duration.ofSeconds(30),
-            () -> admin.statusOf("kv/config").equals(Optional.of(200)));
+        admin.awaitStatus("kv/config", 200);
         // With the values that the server chooses.
         SAMPLES
             .get(product)

@@ -91,7 +91,7 @@ final class SnapshotRewriterIT {
 
   private static OpenSnapshot open(LocalCluster cluster) throws IOException {
     Path file = cluster.admin().snapshot(Files.createTempFile(folder, "cluster", ".snap"));
-    return open(file, cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()));
+    return open(file, cluster.keys().quorum());
   }
 
   private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
