@@ -83,7 +83,7 @@ final class RestoreTestIT {
 
     Result test = job.run("open --record newest -- true");
 
-    assertThat(test.exitCode()).as(test.err()).isEqualTo(ExitCode.DAMAGED);
+    test.assertExitCode(ExitCode.DAMAGED);
     assertThat(test.err()).contains("database/creds/app/1 (lease)", "result=failed");
     assertThat(test.err()).containsPattern("The newest snapshot is \\d+ days old");
   }
@@ -109,7 +109,7 @@ final class RestoreTestIT {
     for (String arguments :
         List.of(key, "s3://" + stack.name + "/" + key, own + " --cluster staging")) {
       Result test = job.run("open --record " + arguments + " -- true");
-      assertThat(test.exitCode()).as(test.err()).isEqualTo(ExitCode.USAGE);
+      test.assertExitCode(ExitCode.USAGE);
       assertThat(test.err()).contains("belongs to the cluster", "staging", stack.name);
     }
     assertThat(job.guard.used()).doesNotContain("cloudwatch:PutMetricData");

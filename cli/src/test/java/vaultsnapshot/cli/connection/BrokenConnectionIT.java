@@ -102,7 +102,7 @@ final class BrokenConnectionIT {
 
     Result result = run("recover", name + "/", "--whole", "--snapshot", snapshot, "--yes");
 
-    assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.FAILED);
+    result.assertExitCode(ExitCode.FAILED);
     assertThat(result.out()).containsPattern("has ended|were not paused");
     assertThat(vault.read("sys/quotas/config").toString()).doesNotContain("vault-snapshot");
     assertThat(vault.has(secret)).isFalse();

@@ -86,7 +86,7 @@ final class DnsNameIT {
   }
 
   private static void assertWorks(Result peers) {
-    assertThat(peers.exitCode()).as(peers.err()).isEqualTo(ExitCode.SUCCESS);
+    peers.assertExitCode(ExitCode.SUCCESS);
     assertThat(peers.out()).contains("leader", "follower");
   }
 }

@@ -77,7 +77,7 @@ final class InterruptionIT {
     Instant received = Instant.now().plusSeconds(5);
     Waiting.until("its ID has arrived", TIMEOUT, () -> Instant.now().isAfter(received));
     Result result = running.interrupt().await();
-    assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
+    result.assertExitCode(INTERRUPTED);
     assertThat(result.err()).contains("Nothing was stored");
     assertThat(uploads()).isZero();
     assertThat(keys()).isEmpty();
@@ -95,7 +95,7 @@ final class InterruptionIT {
     Running running = restore(vault.address());
     await(sent);
     Result result = running.interrupt().await();
-    assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
+    result.assertExitCode(INTERRUPTED);
     assertThat(result.err()).contains("It is unclear whether the cluster was changed");
   }
 
@@ -113,7 +113,7 @@ final class InterruptionIT {
       Running running = restore(relay.address());
       await(sending);
       Result result = running.interrupt().await();
-      assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
+      result.assertExitCode(INTERRUPTED);
       assertThat(result.err()).contains("The cluster was not changed.");
     } finally {
       end.countDown();
@@ -127,7 +127,7 @@ final class InterruptionIT {
     Running running = restore(vault.address());
     running.awaitOutput(StageTexts.stage(Stage.APPLYING));
     Result result = running.interrupt().await();
-    assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
+    result.assertExitCode(INTERRUPTED);
     assertThat(result.err())
         .contains("The node accepted the snapshot")
         .endsWith("\nInterrupted.\n");

@@ -264,7 +264,7 @@ final class DiffIT {
 
     Result result = run(Map.of("CLUSTER_NAME", "damaged"), keys, "--since", "2025-12-24");
 
-    assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DAMAGED);
+    result.assertExitCode(ExitCode.DAMAGED);
     assertThat(result.err()).contains("Skipped damaged/20251224T140000Z.snap");
     assertThat(lines(result)).hasSize(2).contains(row(13, "15", allDamages()));
   }
@@ -329,7 +329,7 @@ final class DiffIT {
           List.of(
               run(Map.of(), currentKeys, "old-keys.snap"),
               run(Map.of(), currentKeys, "old-keys.snap", "new-keys.snap"))) {
-        assertThat(result.exitCode()).as(result.err()).isZero();
+        result.assertExitCode(0);
         assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains("was rekeyed", "key was rotated");
       }

@@ -233,7 +233,7 @@ final class OpenIT {
     try (FakeKms kms = new FakeKms("vault-1.15.3-awskms.json")) {
       Result done =
           cli(kms.environment()).run("open", recorded.toString(), "--", "sh", "-c", command);
-      assertThat(done.exitCode()).as(done.err()).isEqualTo(7);
+      done.assertExitCode(7);
       assertThat(done.out())
           .matches(
               "BAO_ADDR=http://127.0.0.1:\\d+\nBAO_TOKEN=\\S+\nVAULT_ADDR=http://127.0.0.1:\\d+\nVAULT_TOKEN=\\S+\nauto-unsealed")

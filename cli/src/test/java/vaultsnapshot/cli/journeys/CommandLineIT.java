@@ -72,7 +72,7 @@ final class CommandLineIT {
     Result taken =
         new CommandLineProcess(folder, cli("packaged").variables())
             .run("snapshot", "--label", "Before_Upgrade", "--json");
-    assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
+    taken.assertExitCode(ExitCode.SUCCESS);
     JsonObject receipt = json(taken);
     assertThat(receipt.get("status").getAsString()).isEqualTo("stored");
     assertThat(receipt.get("cryptoProvider").getAsString())
@@ -151,7 +151,7 @@ final class CommandLineIT {
     s3().deleteObject(request -> request.bucket(bucket).key(deleted));
     for (String selection : List.of("newest", "--all")) {
       Result incomplete = cli.run("verify", selection);
-      assertThat(incomplete.exitCode()).as(incomplete.err()).isEqualTo(ExitCode.DAMAGED);
+      incomplete.assertExitCode(ExitCode.DAMAGED);
       assertThat(incomplete.out()).contains("BAD   " + deleted, "good  " + key);
     }
   }
@@ -219,7 +219,7 @@ final class CommandLineIT {
     new BaoSetup(openBao.admin()).kv("after-the-snapshot");
 
     Result unconfirmed = cli.run("restore", "newest");
-    assertThat(unconfirmed.exitCode()).as(unconfirmed.err()).isEqualTo(ExitCode.USAGE);
+    unconfirmed.assertExitCode(ExitCode.USAGE);
     assertThat(unconfirmed.out()).contains(key, "records not checked", openBao.vaultAddress());
     assertThat(unconfirmed.err()).contains("--confirm 127.0.0.1", "was not changed");
     assertThat(cli.run("restore", "newest", "--confirm", "other").err())
@@ -231,7 +231,7 @@ final class CommandLineIT {
     assertThat(mounts()).contains("after-the-snapshot/");
 
     Result done = cli.run("restore", "newest", "--confirm", "prod");
-    assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+    done.assertExitCode(ExitCode.SUCCESS);
     assertThat(done.out())
         .contains("-before-restore.snap", "Restored.", "VAULT_ADDR=" + openBao.vaultAddress());
     assertThat(mounts()).doesNotContain("after-the-snapshot/");
@@ -248,7 +248,7 @@ final class CommandLineIT {
   /** Takes a snapshot, and returns its key. */
   private static String backUp(CommandRunner cli) {
     Result taken = cli.run("snapshot", "--json");
-    assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
+    taken.assertExitCode(ExitCode.SUCCESS);
     return json(taken).get("key").getAsString();
   }
 

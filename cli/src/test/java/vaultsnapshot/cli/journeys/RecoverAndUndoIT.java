@@ -75,6 +75,6 @@ final class RecoverAndUndoIT {
     CommandLineProcess.Result result =
         new CommandLineProcess(folder, cluster.variables())
             .answer(cluster.keys().quorum(), arguments);
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    result.assertExitCode(0);
   }
 }

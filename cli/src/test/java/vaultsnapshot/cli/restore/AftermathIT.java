@@ -71,7 +71,7 @@ final class AftermathIT {
       List<String> repair = new ArrayList<>(PrintedCommand.allIn(output).getFirst().arguments());
       repair.add("--confirm=127.0.0.1");
       Result repaired = cluster.run(cluster.input(), repair.toArray(String[]::new));
-      assertThat(repaired.exitCode()).as(repaired.out() + repaired.err()).isZero();
+      repaired.assertExitCode(0);
       new Aftermath(cluster, List.of(retired), log, function).assertHealthy();
       assertThat(
               cluster

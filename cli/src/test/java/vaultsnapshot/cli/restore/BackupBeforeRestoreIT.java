@@ -50,7 +50,7 @@ final class BackupBeforeRestoreIT {
         new CommandLineProcess(folder, variables)
             .run("restore", "newest", "--confirm", Operator.HOST);
 
-    assertThat(restore.exitCode()).as(restore.err()).isZero();
+    restore.assertExitCode(0);
     assertThat(left).hasValue(0);
     assertThat(aws.s3().listObjectsV2(request -> request.bucket(bucket)).contents())
         .extracting(S3Object::key)

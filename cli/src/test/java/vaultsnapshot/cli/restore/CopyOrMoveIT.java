@@ -48,7 +48,7 @@ final class CopyOrMoveIT {
 
       Result second = staging.run(keys, "restore", snapshot, "--decrypt", "--confirm=127.0.0.1");
 
-      assertThat(second.exitCode()).as(second.out() + second.err()).isEqualTo(ExitCode.USAGE);
+      second.assertExitCode(ExitCode.USAGE);
       assertThat(second.err()).contains("--copy or --move is missing");
       assertThat(first.contains("have the same seal key")).isEqualTo(unseal == Unseal.AUTO);
       if (unseal == Unseal.SHAMIR) {

@@ -479,7 +479,7 @@ final class EverythingArrivesIT {
       "restore", original.snapshot(), mode, "--no-backup", "--confirm", "127.0.0.1"
     };
     Result done = cli.apply(answers, command);
-    assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+    done.assertExitCode(ExitCode.SUCCESS);
     assertThat(done.out()).doesNotContain("before-restore");
     assertThat(folder).isDirectoryNotContaining("glob:**before-restore*");
     BaoApi admin = target.admin();

@@ -134,7 +134,7 @@ final class ForgedCopyIT {
                 "--copy",
                 "--no-backup",
                 CONFIRM);
-    assertThat(copied.exitCode()).as(copied.err()).isZero();
+    copied.assertExitCode(0);
 
     BaoSetup inStaging = new BaoSetup(staging.server().admin());
     inStaging.policy("from-staging", "# harmless");
@@ -294,7 +294,7 @@ final class ForgedCopyIT {
     void theForgeryWorks() throws Exception {
       Result moved = restore(forge(CLUSTER_ID, NODE_ADDRESSES), "--move");
 
-      assertThat(moved.exitCode()).as(moved.err()).isZero();
+      moved.assertExitCode(0);
       assertThat(stagingTokens).allMatch(production::accepts);
       assertThat(List.of("userpass", "backdoor")).allMatch(production::acceptsPassword);
     }

@@ -62,7 +62,7 @@ final class KmsRestoreIT {
           new CommandLineProcess(folder, variables)
               .run("restore", snapshot, "--confirm", Operator.HOST);
 
-      assertThat(done.exitCode()).as(done.err()).isZero();
+      done.assertExitCode(0);
       assertThat(done.out()).containsSubsequence("Unchecked", "KMS", "Restored.");
     }
   }

@@ -78,7 +78,7 @@ final class MissingPluginIT {
 
   @Test
   void restoreNamesPluginsBeforeAndAsksThemAfter() {
-    assertThat(restored.exitCode()).as(restored.err()).isEqualTo(ExitCode.FAILED);
+    restored.assertExitCode(ExitCode.FAILED);
     assertThat(restored.out())
         .as(restored.err())
         .containsSubsequence(

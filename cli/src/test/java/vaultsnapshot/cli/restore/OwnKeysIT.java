@@ -138,7 +138,7 @@ final class OwnKeysIT {
             production.snapshot().toString(),
             "--confirm=127.0.0.1");
 
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    result.assertExitCode(0);
     KvStore recovered = new KvStore(staging.admin(), "lost-in-staging");
     assertThat(recovered.read("db")).contains(Map.of("password", "real"));
     assertThat(recovered.read("later")).contains(Map.of("password", "new"));
@@ -201,7 +201,7 @@ final class OwnKeysIT {
             token.toString(),
             opened.toString());
 
-    assertThat(result.exitCode()).as(result.err()).isZero();
+    result.assertExitCode(0);
     assertThat(production.accepts(Files.readString(token).strip())).isFalse();
     assertThat(production.hunter(snapshot).read(opened).keySet()).isEmpty();
   }

@@ -103,7 +103,7 @@ final class RateLimitIT {
 
     Result result = operator.confirmed(List.of(), "restore", snapshot, "--no-backup");
 
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    result.assertExitCode(0);
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
     assertThat(result.err().contains(StageTexts.UNGUARDED))
         .isEqualTo(Product.chosen() == Product.VAULT);
@@ -130,7 +130,7 @@ final class RateLimitIT {
     Result result =
         operator.confirmed(answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
 
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    result.assertExitCode(0);
     assertThat(result.out()).contains("Recovered auth/userpass/users/ann.", "Recovered 9 items.");
     assertThat(result.out()).as("no lease expires here").contains("Renewals are refused too");
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");

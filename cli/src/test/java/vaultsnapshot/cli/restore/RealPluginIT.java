@@ -68,7 +68,7 @@ final class RealPluginIT {
 
       Result moved = new Operator(to, folder).move(new Operator(from, folder), snapshot);
 
-      assertThat(moved.exitCode()).as(moved.out() + moved.err()).isZero();
+      moved.assertExitCode(0);
       assertThat(moved.out()).contains("plugin notes v1.0.0").doesNotContain("To do");
       assertThat(to.admin().get("notes/a").data()).isEqualTo(note);
     }
@@ -86,7 +86,7 @@ final class RealPluginIT {
         operator.confirmed(
             operator.keys(), "recover", "notes/a", "--overwrite", "--snapshot", snapshot);
 
-    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+    recovered.assertExitCode(0);
     assertThat(vault.admin().get("notes/a").data()).isEqualTo(note);
   }
 }

@@ -69,7 +69,7 @@ final class RestoreIT {
     KvStore store = new BaoSetup(staging.admin()).kv("test");
     store.write("db", OLD);
     Result taken = cli(staging, "staging").run("snapshot", "--json");
-    assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
+    taken.assertExitCode(ExitCode.SUCCESS);
     String key = new Gson().fromJson(taken.out(), JsonObject.class).get("key").getAsString();
     stagingSnapshot = folder.resolve("staging.snap");
     LocalAws.shared().s3().getObject(get -> get.bucket(BUCKET).key(key), stagingSnapshot);
@@ -97,7 +97,7 @@ final class RestoreIT {
     CommandRunner wrongVariable = cli(production, "staging");
 
     Result fromS3 = wrongVariable.run("restore", "newest", "--confirm", "staging");
-    assertThat(fromS3.exitCode()).as(fromS3.err()).isEqualTo(ExitCode.USAGE);
+    fromS3.assertExitCode(ExitCode.USAGE);
     assertThat(fromS3.out())
         .contains(
             "The snapshot comes from another cluster: the cluster at " + staging.vaultAddress(),
@@ -127,7 +127,7 @@ final class RestoreIT {
         cli(production, "staging")
             .run("restore", stagingSnapshot.toString(), "--confirm", "staging");
 
-    assertThat(fromFile.exitCode()).as(fromFile.err()).isEqualTo(ExitCode.USAGE);
+    fromFile.assertExitCode(ExitCode.USAGE);
     assertThat(fromFile.out())
         .contains("another cluster: nodes " + staging.leader().clusterAddress())
         .containsPattern("Taken +20\\d\\d-");
@@ -142,7 +142,7 @@ final class RestoreIT {
     Result dry =
         cli(production, "production")
             .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
-    assertThat(dry.exitCode()).as(dry.err()).isZero();
+    dry.assertExitCode(0);
     assertThat(dry.out())
         .contains("Contents", CommandContext.DRY_RUN)
         .doesNotContain("both clusters will manage the same");
@@ -176,7 +176,7 @@ final class RestoreIT {
   void restoreOfAnotherClusterCanBeUndone() {
     Result done =
         cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
-    assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+    done.assertExitCode(ExitCode.SUCCESS);
     assertThat(done.out())
         .as("a script's restore is a move")
         .containsSubsequence("add --copy", "both clusters will manage the same", "add --move");
@@ -187,7 +187,7 @@ final class RestoreIT {
     Result copy =
         cli(production, production.leader().address(), "staging", staging.keys().rootToken())
             .run("restore", "newest", "--confirm", "staging");
-    assertThat(copy.exitCode()).as(copy.err()).isEqualTo(ExitCode.USAGE);
+    copy.assertExitCode(ExitCode.USAGE);
     assertThat(copy.out())
         .contains("was taken on other nodes: " + staging.leader().clusterAddress());
 
@@ -196,7 +196,7 @@ final class RestoreIT {
     Result undone =
         cli(production, production.leader().address(), "corrected", staging.keys().rootToken())
             .run("restore", undo, "--confirm", HOST);
-    assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
+    undone.assertExitCode(ExitCode.SUCCESS);
     restartNodes(undone.out(), production.keys().rootToken());
     checkEveryNode(production.keys().rootToken(), "app/db", 200);
   }
@@ -218,7 +218,7 @@ final class RestoreIT {
       Result done =
           cli(production, tunnel.address(), "production", production.keys().rootToken())
               .run("restore", "newest", "--confirm", "production");
-      assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(done.out()).doesNotContain(tunnel.address().toString(), "quorum");
       assertThat(done.out().contains("start it, let it catch up"))
           .isEqualTo(Product.chosen() == Product.OPENBAO);
@@ -239,7 +239,7 @@ final class RestoreIT {
     Result done = cli(production, "production").run("restore", "whole", "--confirm", HOST);
     production.startNode(dead);
 
-    assertThat(done.exitCode()).as(done.err()).isZero();
+    done.assertExitCode(0);
     String named = "unreachable from this machine: " + dead.id();
     assertThat(done.out())
         .containsSubsequence(named, "Restored.", named, "quorum", "Restart these nodes");
@@ -256,7 +256,7 @@ final class RestoreIT {
     Result failed =
         cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
 
-    assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
+    failed.assertExitCode(ExitCode.FAILED);
     assertThat(failed.out()).doesNotContain("Restored");
     assertThat(failed.err())
         .contains(
@@ -274,7 +274,7 @@ final class RestoreIT {
       Result failed =
           new CommandLineProcess(folder, cli(single, "single").variables())
               .run("restore", largeSnapshot.toString(), "--confirm", "single");
-      assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
+      failed.assertExitCode(ExitCode.FAILED);
       assertThat(failed.err())
           .contains(
               "It is unclear whether the cluster was changed",
@@ -288,7 +288,7 @@ final class RestoreIT {
     String foreign = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
     Result refused =
         cli(staging, "production").run("restore", foreign, "--new-cluster", "--confirm", HOST);
-    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
+    refused.assertExitCode(ExitCode.USAGE);
     assertThat(refused.err())
         .contains(staging.vaultAddress() + " isn't new", "secrets engines (test/", "VAULT_ADDR");
   }
@@ -311,13 +311,13 @@ final class RestoreIT {
       CommandRunner cli = cli(shamir, "new");
       List<String> stored = keys();
       Result refused = cli.run("restore", stagingSnapshot.toString(), "--confirm", HOST);
-      assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
+      refused.assertExitCode(ExitCode.USAGE);
       assertThat(refused.err()).contains("--copy or --move");
       assertThat(keys()).isEqualTo(stored);
 
       Result done =
           cli.run("restore", stagingSnapshot.toString(), "--new-cluster", "--confirm", "new");
-      assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       String seal =
           Product.chosen() == Product.VAULT
               ? "'awskms' seal and the key " + LocalAws.shared().kmsKey("staging-key")

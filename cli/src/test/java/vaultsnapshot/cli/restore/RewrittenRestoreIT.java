@@ -88,7 +88,7 @@ final class RewrittenRestoreIT {
           cli(target, Map.of())
               .answer(
                   keys(original, target), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(done.out()).contains("No node needs a restart");
       for (LocalNode node : target.nodes()) {
         node.awaitUnsealed();
@@ -101,7 +101,7 @@ final class RewrittenRestoreIT {
       command.addAll(List.of("--confirm", "127.0.0.1"));
       Result undone =
           runner(target, Map.of()).answer(keys(target, target), command.toArray(String[]::new));
-      assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
+      undone.assertExitCode(ExitCode.SUCCESS);
       assertThat(new KvStore(target.admin(), "present").read("data")).isEqualTo(Optional.of(VALUE));
 
       BaoApi foreignRoot = target.admin().withToken(original.keys().rootToken());
@@ -142,7 +142,7 @@ final class RewrittenRestoreIT {
       Result done =
           runner(target, Map.of())
               .answer(answers, "restore", snapshot, "--move", "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(done.out())
           .contains("Backed up this new cluster's current data")
           .doesNotContain("To roll back", "Warning");
@@ -160,7 +160,7 @@ final class RewrittenRestoreIT {
       Result done =
           cli(target, kms.environment())
               .answer(keys(target), "restore", recorded, "--move", "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(target.admin().get("secret/data/app/db").data().getAsJsonObject("data"))
           .hasToString("{\"password\":\"auto-unsealed\"}");
       target.addNode();
@@ -183,7 +183,7 @@ final class RewrittenRestoreIT {
           new CommandLineProcess(oddFolder, variables)
               .answer(
                   keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.err()).isZero();
+      done.assertExitCode(0);
       assertThat(done.out()).contains(" ./vault-snapshot restore ", "--no-backup");
       assertThat(Path.of(PrintedCommand.backupIn(done.out()).orElseThrow()))
           .exists()
@@ -256,7 +256,7 @@ final class RewrittenRestoreIT {
       Result done =
           runner(cluster, BUCKET_SETTINGS)
               .answer(answers, "restore", old.toString(), "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(done.out()).contains("except for root tokens, which stay valid");
       assertThat(admin.withToken(newRoot).statusOf("sys/mounts")).hasValue(200);
       runRevocations(cluster, done.out());
@@ -334,7 +334,7 @@ final class RewrittenRestoreIT {
       Result done =
           runner(target, BUCKET_SETTINGS)
               .answer(answers, "restore", taken.toString(), "--copy", "--confirm", "127.0.0.1");
-      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      done.assertExitCode(ExitCode.SUCCESS);
       assertThat(target.admin().statusOf("rabbitmq/roles/app")).isEqualTo(Optional.of(200));
       assertThat(target.admin().statusOf("sys/leases/lookup/rabbitmq/creds/app?list=true"))
           .isEqualTo(Optional.of(404));

@@ -161,7 +161,7 @@ final class TargetChecksIT {
   }
 
   private static Case warned(Supplier<Result> command, String... texts) {
-    return new Applies(() -> assertThat(succeed(command.get()).out()).contains(texts));
+    return new Applies(() -> assertThat(command.get().assertExitCode(0).out()).contains(texts));
   }
 
   private static Case permission(Way way) {
@@ -178,7 +178,7 @@ final class TargetChecksIT {
     return switch (way) {
       case PLAIN ->
           new Applies(() ->
-              assertThat(succeed(newerData()).out())
+              assertThat(newerData().assertExitCode(0).out())
                   .containsPattern("data written by Vault 2.*runs the older Vault 1.19.0"));
       case REWRITTEN ->
           refused(
@@ -199,11 +199,12 @@ final class TargetChecksIT {
       case REWRITTEN ->
           new Applies(() -> {
             assertRefused(rewritten(oldVault, ofOpenBao), "Set max_entry_size");
-            assertThat(succeed(rewritten(newVault, ofOpenBao)).out())
+            assertThat(rewritten(newVault, ofOpenBao).assertExitCode(0).out())
                 .doesNotContain("max_entry_size");
           });
       case PAUSE -> refused(() -> pause(Map.of(), "two/", "--whole"), "Set max_entry_size");
-      case OPEN -> new Applies(() -> succeed(open(Product.VAULT.program(), openBao, ofOpenBao)));
+      case OPEN ->
+          new Applies(() -> open(Product.VAULT.program(), openBao, ofOpenBao).assertExitCode(0));
     };
   }
 
@@ -211,9 +212,10 @@ final class TargetChecksIT {
     return switch (way) {
       case PLAIN ->
           new Applies(() -> {
-            assertThat(succeed(plain(openBao, ofOpenBao)).out()).doesNotContain("non-voters");
+            assertThat(plain(openBao, ofOpenBao).assertExitCode(0).out())
+                .doesNotContain("non-voters");
             String nonVoter = demoteStandby(openBao);
-            assertThat(succeed(plain(openBao, ofOpenBao)).out())
+            assertThat(plain(openBao, ofOpenBao).assertExitCode(0).out())
                 .contains("gain or lose voter status: " + nonVoter);
           });
       case REWRITTEN -> new TestedElsewhere("The target keeps its list: moveKeepsTheNonVoters.");
@@ -226,7 +228,7 @@ final class TargetChecksIT {
     return switch (way) {
       case PLAIN, REWRITTEN, PAUSE ->
           new Applies(() -> {
-            succeed(dryRunOnOldVault(way, Map.of()));
+            dryRunOnOldVault(way, Map.of()).assertExitCode(0);
             // Only the cluster's own token stops working.
             new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
             try {
@@ -252,7 +254,7 @@ final class TargetChecksIT {
     try (LocalCluster target = startNewVault()) {
       Result upgrade = cli(target, transit()).run(move(ofOldVault));
 
-      assertThat(upgrade.exitCode()).as(upgrade.out() + upgrade.err()).isEqualTo(ExitCode.FAILED);
+      upgrade.assertExitCode(ExitCode.FAILED);
       assertThat(upgrade.out())
           .contains("clients can't use all of it", "Broken    sys/policies/acl/twice: ")
           .doesNotContain("acl/default", "Not all policies");
@@ -270,9 +272,9 @@ final class TargetChecksIT {
       List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
       keys.addAll(unsealKeys(target));
 
-      succeed(
-          cli(target, Map.of())
-              .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString())));
+      cli(target, Map.of())
+          .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString()))
+          .assertExitCode(0);
 
       try (InputStream after = Files.newInputStream(Path.of(snapshot(target, "moved")))) {
         assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(nonVoter);
@@ -295,7 +297,7 @@ final class TargetChecksIT {
               .autoUnseal("seal")
               .configure(TargetChecksIT::useTransitSeal)
               .start();
-      succeed(cli(newVault, transit()).run(move(snapshot(target, "before-upgrade"))));
+      cli(newVault, transit()).run(move(snapshot(target, "before-upgrade"))).assertExitCode(0);
       newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
       upgraded = snapshot(newVault, "upgraded");
     }
@@ -313,7 +315,7 @@ final class TargetChecksIT {
 
       @BeforeAll
       static void rollBack() {
-        rollback = succeed(cli(target, Map.of()).run(move(upgraded)));
+        rollback = cli(target, Map.of()).run(move(upgraded)).assertExitCode(0);
       }
 
       @Test
@@ -332,13 +334,13 @@ final class TargetChecksIT {
         Map<String, String> withTransit = new HashMap<>(cli.variables());
         withTransit.putAll(transit());
 
-        succeed(cli.run("snapshot"));
+        cli.run("snapshot").assertExitCode(0);
 
-        assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
+        assertThat(cli.run("restore", "newest", "--dry-run").assertExitCode(0).out())
             .doesNotContain("the older");
-        succeed(
-            CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
-                .run("open", "newest", "--", "true"));
+        CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
+            .run("open", "newest", "--", "true")
+            .assertExitCode(0);
       }
     }
   }
@@ -456,13 +458,8 @@ final class TargetChecksIT {
     return cluster.keys().quorum();
   }
 
-  private static Result succeed(Result result) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
-    return result;
-  }
-
   private static void assertRefused(Result result, String reason) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.FAILED);
+    result.assertExitCode(ExitCode.FAILED);
     assertThat(result.out() + result.err()).contains(reason);
   }
 }

@@ -1,14 +1,10 @@
 package vaultsnapshot.cli.seals;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
@@ -53,7 +49,7 @@ final class ClusterWithKms implements AutoCloseable {
   }
 
   void backUp(String label) {
-    succeed(cli().run("snapshot", "--label", label));
+    cli().run("snapshot", "--label", label).assertExitCode(0);
   }
 
   /** Returns three new recovery keys, all of which are needed. */
@@ -77,11 +73,6 @@ final class ClusterWithKms implements AutoCloseable {
         .map(key -> admin.put(path + "/update", Json.of("key", key, "nonce", nonce)))
         .toList()
         .getLast();
-  }
-
-  static Result succeed(Result result) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
-    return result;
   }
 
   @Override

@@ -39,7 +39,7 @@ final class ForcedSpareKeyIT {
       kms.refuse(ciphertext -> always || !ciphertext.equals(ofRootKey), error);
       Result result = verify(kms.environment());
 
-      assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+      result.assertExitCode(exitCode);
       assertThat(result.err()).contains(text);
     }
   }
@@ -50,7 +50,7 @@ final class ForcedSpareKeyIT {
       Result result =
           verify(Map.of("AWS_ENDPOINT_URL_KMS", kms.address().toString(), "AWS_MAX_ATTEMPTS", "1"));
 
-      assertThat(result.exitCode()).as(result.err()).isZero();
+      result.assertExitCode(0);
       assertThat(result.err()).contains("Check that you can reach KMS", "using the spare key");
     }
   }

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.seals;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.seals.ClusterWithKms.succeed;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,14 +45,14 @@ final class LostKmsKeyIT {
     recoveryKeys = vault.firstRecoveryKeys();
     oldSnapshot = vault.admin().snapshot(folder.resolve("old.snap")).toString();
     file = folder.resolve("spare.json").toString();
-    succeed(cli.answer(recoveryKeys, "spare-key"));
-    succeed(cli.answer(recoveryKeys, "spare-key", "--spare-key", file));
+    cli.answer(recoveryKeys, "spare-key").assertExitCode(0);
+    cli.answer(recoveryKeys, "spare-key", "--spare-key", file).assertExitCode(0);
 
     vault.admin().post("sys/rotate");
     newRecoveryKeys = vault.replaceRecoveryKeys();
     vault.replaceRootKey(newRecoveryKeys);
     vault.backUp("b");
-    succeed(cli.answer(newRecoveryKeys, "spare-key"));
+    cli.answer(newRecoveryKeys, "spare-key").assertExitCode(0);
 
     vault.loseKmsKey();
   }
@@ -70,7 +69,7 @@ final class LostKmsKeyIT {
 
   @Test
   void secretIsReadWithTheRecoveryKeys() {
-    Result read = succeed(cli.answer(newRecoveryKeys, "kv", "get", "kv/db"));
+    Result read = cli.answer(newRecoveryKeys, "kv", "get", "kv/db").assertExitCode(0);
     assertThat(read.out()).contains("survives");
     assertThat(read.err())
         .contains(
@@ -83,13 +82,14 @@ final class LostKmsKeyIT {
 
   @Test
   void usageAsksForTheRecoveryKeys() {
-    succeed(cli.answer(newRecoveryKeys, "usage"));
+    cli.answer(newRecoveryKeys, "usage").assertExitCode(0);
   }
 
   @Test
   void diffUsesTheSpareKeyOfEachSnapshot() {
     assertThat(
-            succeed(cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest"))
+            cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest")
+                .assertExitCode(0)
                 .err())
         .containsOnlyOnce("enable it")
         .contains("Decrypting " + oldSnapshot);
@@ -97,16 +97,16 @@ final class LostKmsKeyIT {
 
   @Test
   void snapshotOpensInAServer() {
-    succeed(
-        CommandLineProcess.withServer(Product.VAULT.program(), folder, cli.variables())
-            .answer(
-                newRecoveryKeys,
-                "open",
-                "newest",
-                "--",
-                "sh",
-                "-c",
-                "vault kv get kv/db | grep -q survives"));
+    CommandLineProcess.withServer(Product.VAULT.program(), folder, cli.variables())
+        .answer(
+            newRecoveryKeys,
+            "open",
+            "newest",
+            "--",
+            "sh",
+            "-c",
+            "vault kv get kv/db | grep -q survives")
+        .assertExitCode(0);
   }
 
   /** A writer chooses the name and the archive's time, but not the time of S3. */
@@ -116,14 +116,14 @@ final class LostKmsKeyIT {
     AWS.s3().putObject(put -> put.bucket(vault.bucket).key(late), Path.of(oldSnapshot));
     Instant stored =
         AWS.s3().headObject(head -> head.bucket(vault.bucket).key(late)).lastModified();
-    assertThat(succeed(cli.answer(recoveryKeys, "verify", late, "--decrypt")).err())
+    assertThat(cli.answer(recoveryKeys, "verify", late, "--decrypt").assertExitCode(0).err())
         .contains("uploaded to S3 at " + stored);
   }
 
   /** The older spare key has its own number of keys. */
   @Test
   void olderSpareKeyOpensTheOlderSnapshot() {
-    succeed(cli.answer(recoveryKeys, "verify", oldSnapshot, "--decrypt"));
+    cli.answer(recoveryKeys, "verify", oldSnapshot, "--decrypt").assertExitCode(0);
   }
 
   @Test
@@ -133,7 +133,7 @@ final class LostKmsKeyIT {
         .contains(
             "The snapshot " + oldSnapshot + " can't be decrypted with its 'awskms' seal",
             "--spare-key FILE");
-    succeed(withoutBucket.answer(recoveryKeys, "usage", oldSnapshot, "--spare-key", file));
+    withoutBucket.answer(recoveryKeys, "usage", oldSnapshot, "--spare-key", file).assertExitCode(0);
   }
 
   @Test
@@ -142,19 +142,19 @@ final class LostKmsKeyIT {
       CommandRunner cli = vault.cli(target);
       List<String> own = target.keys().unsealKeys().subList(0, 2);
       KvStore kv = new BaoSetup(target.admin()).kv("kv");
-      succeed(cli.answer(lines(newRecoveryKeys, List.of("yes")), "recover", "kv/db"));
+      cli.answer(lines(newRecoveryKeys, List.of("yes")), "recover", "kv/db").assertExitCode(0);
       assertThat(kv.read("db")).contains(ClusterWithKms.SECRET);
       kv.delete("db");
 
-      succeed(
-          cli.answer(
+      cli.answer(
               lines(newRecoveryKeys, own),
               "restore",
               "newest",
               "--move",
               "--no-backup",
               "--confirm",
-              "127.0.0.1"));
+              "127.0.0.1")
+          .assertExitCode(0);
       target.leader().kill();
       target.startNode(target.nodes().getFirst());
       kv = new KvStore(target.admin(), "kv");
@@ -164,7 +164,7 @@ final class LostKmsKeyIT {
       kv.write("later", ClusterWithKms.SECRET);
       assertThat(cli.answer(own, "diff", "newest").err())
           .contains("Expected the snapshot's recovery key");
-      assertThat(succeed(cli.answer(lines(own, newRecoveryKeys), "diff", "newest")).out())
+      assertThat(cli.answer(lines(own, newRecoveryKeys), "diff", "newest").assertExitCode(0).out())
           .contains("+ kv/later");
     }
   }

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.seals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.seals.ClusterWithKms.succeed;
 import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 
 import com.google.gson.JsonArray;
@@ -137,7 +136,7 @@ final class SnapshotChecksIT {
       assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(result.err()).contains("comes from another cluster");
     } else {
-      assertThat(succeed(result).err()).containsOnlyOnce("has no cluster ID");
+      assertThat(result.assertExitCode(0).err()).containsOnlyOnce("has no cluster ID");
     }
   }
 
@@ -145,10 +144,10 @@ final class SnapshotChecksIT {
   @ValueSource(strings = {"kv get kv/db", "usage newest", "diff newest"})
   void readingWarnsOnlyOfAnotherKmsKey(String command) {
     store(Source.BUCKET, genuine);
-    assertThat(succeed(run(command)).err()).doesNotContain("seal key", "Warning");
+    assertThat(run(command).assertExitCode(0).err()).doesNotContain("seal key", "Warning");
     store(Source.BUCKET, ofStaging);
 
-    Result result = succeed(run(command));
+    Result result = run(command).assertExitCode(0);
 
     assertThat(result.err()).containsOnlyOnce(OTHER_KEY);
     assertThat(result.out()).doesNotContain(OTHER_KEY);
@@ -158,7 +157,7 @@ final class SnapshotChecksIT {
   void restoreTestWarnsAndKeepsItsLastLine() {
     String newest = store(Source.HISTORY, genuine, ofStaging);
 
-    assertThat(succeed(run("open --record " + newest + " -- true")).err().strip())
+    assertThat(run("open --record " + newest + " -- true").assertExitCode(0).err().strip())
         .contains(OTHER_KEY)
         .endsWith("result=passed");
   }
@@ -199,7 +198,7 @@ final class SnapshotChecksIT {
             ALICE + " --snapshot " + store(Source.HISTORY, old, genuine),
             ALICE + " --exact --snapshot " + genuine,
             "kv/db --snapshot " + genuine)) {
-      Result plan = succeed(run("recover --overwrite --dry-run " + arguments));
+      Result plan = run("recover --overwrite --dry-run " + arguments).assertExitCode(0);
 
       assertThat(plan.out() + plan.err())
           .as(arguments)
@@ -225,18 +224,18 @@ final class SnapshotChecksIT {
     Path saved = newFile();
     String apply = command.split(" ", -1)[0] + " --dry-run --plan " + saved;
 
-    succeed(
-        run("%s %s --out %s".formatted(command, store(Source.HISTORY, genuine, replayed), saved)));
+    run("%s %s --out %s".formatted(command, store(Source.HISTORY, genuine, replayed), saved))
+        .assertExitCode(0);
 
     JsonPlan plan = JsonPlan.parse(Files.readString(saved));
     assertThat(plan.notices()).anyMatch(note -> note.is(SnapshotWarning.RAFT_INDEX_DROPS));
-    assertThat(succeed(run("show " + saved)).out()).contains(INDEX_DROPS);
-    assertThat(succeed(run(apply)).out()).contains(INDEX_DROPS);
+    assertThat(run("show " + saved).assertExitCode(0).out()).contains(INDEX_DROPS);
+    assertThat(run(apply).assertExitCode(0).out()).contains(INDEX_DROPS);
 
     // Earlier releases saved no such warning.
     plan.json().add("notices", new JsonArray());
     Files.writeString(saved, plan.json().toString());
-    assertThat(succeed(run(apply + history())).out()).contains(INDEX_DROPS);
+    assertThat(run(apply + history()).assertExitCode(0).out()).contains(INDEX_DROPS);
   }
 
   @ParameterizedTest
@@ -252,11 +251,11 @@ final class SnapshotChecksIT {
     Path saved = newFile();
     String apply = command.split(" ", -1)[0] + " --dry-run --plan " + saved;
 
-    assertThat(succeed(run(command + " newest --out " + saved + history())).err())
+    assertThat(run(command + " newest --out " + saved + history()).assertExitCode(0).err())
         .containsOnlyOnce(warning);
 
-    assertThat(succeed(run("show " + saved)).out()).contains(warning);
-    assertThat(succeed(run(apply)).out()).contains(warning);
+    assertThat(run("show " + saved).assertExitCode(0).out()).contains(warning);
+    assertThat(run(apply).assertExitCode(0).out()).contains(warning);
   }
 
   @Test
@@ -284,7 +283,7 @@ final class SnapshotChecksIT {
     Buckets.put(bucket, "cron/daily/2.snap", Files.write(newFile(), whole));
     Buckets.put(bucket, "cron/latest.snap", Files.write(newFile(), Arrays.copyOf(whole, 5_000)));
 
-    Result plan = succeed(run("recover kv/db --overwrite --dry-run" + history()));
+    Result plan = run("recover kv/db --overwrite --dry-run" + history()).assertExitCode(0);
 
     assertThat(plan.err() + plan.out()).contains("daily/2.snap", "1 to update");
     if (isOwn) {
@@ -299,11 +298,11 @@ final class SnapshotChecksIT {
     Buckets.put(bucket, "cron/daily/1.snap", genuine);
     Buckets.put(bucket, "cron/latest.snap", genuine);
     Path saved = newFile();
-    succeed(run("recover kv/db --overwrite --out " + saved + history()));
+    run("recover kv/db --overwrite --out " + saved + history()).assertExitCode(0);
     assertThat(Files.readString(saved)).contains("cron/latest.snap").doesNotContain("daily/");
 
     try {
-      succeed(run("recover --yes --plan " + saved + history()));
+      run("recover --yes --plan " + saved + history()).assertExitCode(0);
 
       assertThat(new KvStore(production.admin(), "kv").read("db"))
           .contains(Map.of("role", "writer"));
@@ -321,7 +320,7 @@ final class SnapshotChecksIT {
 
     Result refused = run("undo " + forged.writeTo(newFile()) + " --confirm 127.0.0.1");
 
-    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.DAMAGED);
+    refused.assertExitCode(ExitCode.DAMAGED);
     assertThat(new KvStore(production.admin(), "kv").read("db"))
         .contains(Map.of("role", "nothing"));
   }
@@ -330,7 +329,8 @@ final class SnapshotChecksIT {
   @ValueSource(strings = {"diff 0.snap 1.snap", "diff --since 1d"})
   void diffChecksBothSnapshots(String command) throws IOException {
     for (String history : List.of(directory(withoutId, genuine), directory(old, withoutId))) {
-      assertThat(succeed(run(command + history)).err()).containsOnlyOnce("has no cluster ID");
+      assertThat(run(command + history).assertExitCode(0).err())
+          .containsOnlyOnce("has no cluster ID");
     }
   }
 
@@ -371,16 +371,16 @@ final class SnapshotChecksIT {
     Result refused =
         run("undo 0.snap 1.snap --path kv/same --dry-run" + directory(foreign, foreign));
 
-    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.FAILED);
+    refused.assertExitCode(ExitCode.FAILED);
     assertThat(refused.err()).contains("comes from another cluster");
   }
 
   @Test
   void rehearsalWithASpareKeyChecksTheSnapshot() {
     String option = " --spare-key " + newFile();
-    succeed(run("spare-key " + genuine + option));
+    run("spare-key " + genuine + option).assertExitCode(0);
 
-    assertThat(succeed(run("verify --decrypt --without-kms " + withoutId + option)).err())
+    assertThat(run("verify --decrypt --without-kms " + withoutId + option).assertExitCode(0).err())
         .contains("has no cluster ID");
   }
 

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.seals;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.seals.ClusterWithKms.succeed;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -89,20 +88,21 @@ final class SpareKeyIT {
 
   @Test
   void spareKeyInTheBucketPassesTheRehearsalAndTheAudit() {
-    assertThat(succeed(created).out()).contains("s3://" + vault.bucket + "/prod/spare-keys/");
-    assertThat(succeed(rehearsal).out()).contains("entries decrypted");
+    assertThat(created.assertExitCode(0).out())
+        .contains("s3://" + vault.bucket + "/prod/spare-keys/");
+    assertThat(rehearsal.assertExitCode(0).out()).contains("entries decrypted");
     assertThat(rehearsal.err()).doesNotContain("Decrypting with KMS", "replaced");
     assertThat(auditOfNewSpareKey).isEmpty();
   }
 
   @Test
   void spareKeyIsNotUsedWhileKmsWorks() {
-    assertThat(succeed(verificationWithKms).err()).doesNotContain("spare key");
+    assertThat(verificationWithKms.assertExitCode(0).err()).doesNotContain("spare key");
   }
 
   @Test
   void fileIsNotOverwritten() {
-    succeed(createdInFile);
+    createdInFile.assertExitCode(0);
     assertThat(sameFileAgain.err()).contains("the file exists");
   }
 
@@ -116,7 +116,7 @@ final class SpareKeyIT {
     List<String> newRecoveryKeys = vault.replaceRecoveryKeys();
     vault.backUp("c");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("recovery keys may have");
-    assertThat(succeed(rehearse(recoveryKeys)).err()).contains(REPLACED);
+    assertThat(rehearse(recoveryKeys).assertExitCode(0).err()).contains(REPLACED);
     assertThat(rehearse(newRecoveryKeys).err()).contains("don't unlock your spare key", REPLACED);
 
     vault.replaceRootKey(newRecoveryKeys);
@@ -125,7 +125,7 @@ final class SpareKeyIT {
     assertThat(rehearse(recoveryKeys).err())
         .contains("holds a different root key", "If KMS still works, run");
 
-    succeed(cli.answer(newRecoveryKeys, "spare-key"));
+    cli.answer(newRecoveryKeys, "spare-key").assertExitCode(0);
     assertThat(rehearse(recoveryKeys).err())
         .contains("Enter the recovery keys that were valid at")
         .doesNotContain("use a snapshot");

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.seals;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.seals.ClusterWithKms.succeed;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,17 +103,19 @@ final class StaticSealIT {
     Result read =
         withoutCluster.answer(keys("first", "second"), "kv", "get", "--snapshot", rotated, "kv/db");
 
-    assertThat(succeed(read).out()).contains("survives");
+    assertThat(read.assertExitCode(0).out()).contains("survives");
   }
 
   @Test
   void newKeyMayComeFirst() {
-    succeed(withoutCluster.answer(keys("second", "first"), "verify", rotated, "--decrypt"));
+    withoutCluster
+        .answer(keys("second", "first"), "verify", rotated, "--decrypt")
+        .assertExitCode(0);
   }
 
   @Test
   void diffUsesAnEarlierKeyThatCameFirst() {
-    assertThat(succeed(diff(withRecoveryKeys, beforeRotation, "first", "second")).err())
+    assertThat(diff(withRecoveryKeys, beforeRotation, "first", "second").assertExitCode(0).err())
         .doesNotContain("Use the snapshot only if");
   }
 
@@ -136,16 +137,16 @@ final class StaticSealIT {
 
   @Test
   void diffAsksForEachKeyOnce() {
-    succeed(diffAfterOneRotation);
-    succeed(diffAfterTwoRotations);
+    diffAfterOneRotation.assertExitCode(0);
+    diffAfterTwoRotations.assertExitCode(0);
   }
 
   @Test
   void secondKeyIsTrustedWhileTheClusterHasIt() {
     assertThat(List.of(diffAfterOneRotation, pauseAfterOneRotation, restoreAfterOneRotation))
         .allSatisfy(
-            run -> assertThat(succeed(run).out() + run.err()).doesNotContain("two different keys"));
-    assertThat(succeed(pauseAfterOneRotation).out())
+            run -> assertThat(run.assertExitCode(0).output()).doesNotContain("two different keys"));
+    assertThat(pauseAfterOneRotation.assertExitCode(0).out())
         .contains("Downtime")
         .doesNotContain("tampering");
   }
@@ -186,7 +187,8 @@ final class StaticSealIT {
         LocalCluster.builder().product(Product.OPENBAO).autoUnseal("copy").start()) {
       CommandRunner cli = new CommandRunner(copy.variables());
       List<String> all = keys("first", "second", "copy");
-      succeed(cli.answer(all, "restore", rotated, "--copy", "--no-backup", "--confirm=127.0.0.1"));
+      cli.answer(all, "restore", rotated, "--copy", "--no-backup", "--confirm=127.0.0.1")
+          .assertExitCode(0);
       copy.admin().delete("sys/auth/lost");
 
       Result refused = cli.answer(all, "recover", "auth/lost/", "--snapshot", rotated, "--dry-run");
@@ -201,7 +203,7 @@ final class StaticSealIT {
 
       assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(refused.err()).contains("keys.md#two-static-keys");
-      assertThat(succeed(afterwards).out())
+      assertThat(afterwards.assertExitCode(0).out())
           .contains("Downtime")
           .doesNotContain("two different keys");
     }
@@ -216,7 +218,7 @@ final class StaticSealIT {
 
   @Test
   void diffAsksForTheKeyFromBeforeARotation() {
-    Result checked = succeed(diff(withRecoveryKeys, beforeRotation, "second", "first"));
+    Result checked = diff(withRecoveryKeys, beforeRotation, "second", "first").assertExitCode(0);
 
     assertThat(checked.out()).contains("+ kv/");
     assertThat(checked.err())
@@ -226,7 +228,7 @@ final class StaticSealIT {
 
   @Test
   void diffWithoutTheEarlierKeyWarnsOfForgery() {
-    Result unchecked = succeed(diff(withRecoveryKeys, beforeRotation, "second"));
+    Result unchecked = diff(withRecoveryKeys, beforeRotation, "second").assertExitCode(0);
 
     assertThat(unchecked.out()).contains("+ kv/");
     assertThat(unchecked.err()).contains("Use the snapshot only if");
@@ -262,7 +264,7 @@ final class StaticSealIT {
 
   private static void rotate(LocalCluster cluster, String key) {
     cluster.leader().configure(List.of(), key, "first");
-    cluster.restart(cluster.nodes().getFirst());
+    cluster.restart();
   }
 
   private static List<String> keys(String... ids) {

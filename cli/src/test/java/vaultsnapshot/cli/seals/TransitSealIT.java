@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.seals;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.seals.ClusterWithKms.succeed;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -65,7 +64,8 @@ final class TransitSealIT {
   void snapshotIsComparedAfterARotation() {
     new KvStore(old.admin(), "kv").write("other", SECRET);
 
-    assertThat(succeed(cli(old, TRANSIT, "old").run("diff", snapshot)).out()).contains("kv/other");
+    assertThat(cli(old, TRANSIT, "old").run("diff", snapshot).assertExitCode(0).out())
+        .contains("kv/other");
   }
 
   @Test
@@ -79,12 +79,15 @@ final class TransitSealIT {
     Map<String, String> all = new HashMap<>(TRANSIT);
     all.putAll(bucket);
 
-    assertThat(succeed(cli(old, all, "old").run("verify", "--decrypt", "--json")).out())
+    assertThat(cli(old, all, "old").run("verify", "--decrypt", "--json").assertExitCode(0).out())
         .contains("Forgery\": true");
-    assertThat(succeed(cli(old, all, "old,new").run("verify", "--decrypt", "--json")).out())
+    assertThat(
+            cli(old, all, "old,new").run("verify", "--decrypt", "--json").assertExitCode(0).out())
         .contains("Forgery\": false");
     assertThat(
-            succeed(cli(target, all, "old,new").run("restore", "newest", "--copy", "--dry-run"))
+            cli(target, all, "old,new")
+                .run("restore", "newest", "--copy", "--dry-run")
+                .assertExitCode(0)
                 .err())
         .contains("couldn't be compared");
   }
@@ -94,19 +97,19 @@ final class TransitSealIT {
     KvStore kv = new KvStore(old.admin(), "kv");
     kv.delete("db");
 
-    succeed(
-        cli(old, TRANSIT, "old")
-            .answer(List.of("yes"), "recover", "kv/db", "--snapshot", snapshot));
+    cli(old, TRANSIT, "old")
+        .answer(List.of("yes"), "recover", "kv/db", "--snapshot", snapshot)
+        .assertExitCode(0);
 
     assertThat(kv.read("db")).contains(SECRET);
   }
 
   @Test
   void snapshotMovesToAClusterWithAnotherKey() {
-    assertThat(succeed(cli(target, TRANSIT, "old,new").run(restore(snapshot))).out())
+    assertThat(cli(target, TRANSIT, "old,new").run(restore(snapshot)).assertExitCode(0).out())
         .contains("Mode      A move");
 
-    target.restart(target.nodes().getFirst());
+    target.restart();
     assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
   }
 
@@ -116,7 +119,7 @@ final class TransitSealIT {
       Result refused =
           cli(empty, TRANSIT, "old,new").run("restore", snapshot, "--confirm=127.0.0.1");
 
-      assertThat(refused.exitCode()).as(refused.out()).isEqualTo(ExitCode.USAGE);
+      refused.assertExitCode(ExitCode.USAGE);
       assertThat(refused.err()).contains("--copy or --move is missing");
     }
   }
@@ -150,7 +153,7 @@ final class TransitSealIT {
       cluster.leader();
       seals.remove(0);
       node.configure(List.of());
-      cluster.restart(cluster.nodes().getFirst());
+      cluster.restart();
       cluster.leader();
 
       // The keyring shows that both snapshots are this cluster's, so a search reads both.
@@ -163,11 +166,11 @@ final class TransitSealIT {
 
       assertThat(cli(cluster, TRANSIT, "old").run("restore", before, "--dry-run").err())
           .contains("list both names");
-      succeed(
-          cli(cluster, TRANSIT, "old,new")
-              .run("restore", before, "--no-backup", "--confirm=127.0.0.1"));
+      cli(cluster, TRANSIT, "old,new")
+          .run("restore", before, "--no-backup", "--confirm=127.0.0.1")
+          .assertExitCode(0);
 
-      cluster.restart(cluster.nodes().getFirst());
+      cluster.restart();
       assertThat(new KvStore(cluster.admin(), "kv").read("db")).contains(SECRET);
     }
   }
@@ -175,7 +178,9 @@ final class TransitSealIT {
   @Test
   void copyWithAnotherTransitKeyGetsNoWarning() {
     assertThat(
-            succeed(cli(target, TRANSIT, "old,new").run("restore", snapshot, "--copy", "--dry-run"))
+            cli(target, TRANSIT, "old,new")
+                .run("restore", snapshot, "--copy", "--dry-run")
+                .assertExitCode(0)
                 .out())
         .doesNotContain("same seal key");
   }
@@ -188,7 +193,7 @@ final class TransitSealIT {
       String shamir = OpenableSnapshots.file("snapshot.snap").toString();
       Result down = cli(target, TRANSIT, "new").answer(OpenableSnapshots.shares(), restore(shamir));
 
-      assertThat(down.exitCode()).as(down.err()).isEqualTo(ExitCode.FAILED);
+      down.assertExitCode(ExitCode.FAILED);
       assertThat(down.err())
           .contains("This command needs a fresh snapshot", "can use its KMS key")
           .doesNotContain("damaged");
@@ -207,7 +212,7 @@ final class TransitSealIT {
     String withBob = old.admin().snapshot(folder.resolve("bob.snap")).toString();
     old.admin().delete("auth/userpass/users/bob");
     String[] dryRun = {"recover", "auth/userpass/users/bob", "--snapshot", withBob, "--dry-run"};
-    succeed(cli(old, TRANSIT, "old").run(dryRun));
+    cli(old, TRANSIT, "old").run(dryRun).assertExitCode(0);
     Map<String, String> reader = new HashMap<>(TRANSIT);
     reader.put(PREFIX + "TOKEN", token(unsealer, "team/seals/decrypt/*", "update"));
 
@@ -225,21 +230,23 @@ final class TransitSealIT {
   void disabledKeyVersionIsNoticedBeforeTheRestore() {
     String rotated = old.admin().snapshot(folder.resolve("rotated.snap")).toString();
     String[] dryRun = {"restore", rotated, "--dry-run"};
-    assertThat(succeed(withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(dryRun))).out())
+    assertThat(
+            withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(dryRun)).assertExitCode(0).out())
         .as("before the node's restart")
         .contains("v1). If that version is disabled", "min_decryption_version");
 
-    old.restart(old.nodes().getFirst());
-    assertThat(succeed(cli(old, TRANSIT, "old").run(dryRun)).out())
+    old.restart();
+    assertThat(cli(old, TRANSIT, "old").run(dryRun).assertExitCode(0).out())
         .doesNotContain("will stay sealed");
 
     Result refused = withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(restore(rotated)));
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
-    assertThat(succeed(withoutFirstVersion(() -> cli(old, Map.of(), "").run(dryRun))).out())
+    assertThat(
+            withoutFirstVersion(() -> cli(old, Map.of(), "").run(dryRun)).assertExitCode(0).out())
         .contains("v1). If that version is disabled", PREFIX + "ADDR isn't set");
 
-    assertThat(succeed(cli(old, Map.of(), "").run(restore(rotated))).out())
+    assertThat(cli(old, Map.of(), "").run(restore(rotated)).assertExitCode(0).out())
         .containsSubsequence("Restored.", "will stay sealed after its next restart");
   }
 

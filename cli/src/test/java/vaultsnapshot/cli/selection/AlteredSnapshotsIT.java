@@ -94,7 +94,7 @@ final class AlteredSnapshotsIT {
   void takeGenuineBackup() {
     bucket = Buckets.newBucket("prod");
     new KvStore(production.admin(), "kv").write("db", NEW);
-    succeed(script(production, "snapshot"));
+    script(production, "snapshot").assertExitCode(0);
   }
 
   @ParameterizedTest
@@ -133,13 +133,13 @@ final class AlteredSnapshotsIT {
   void forcedRestoreSaysThatNobodyChecks() {
     String unchecked = "the server won't check it either";
     String command = "restore newest --new-cluster --dry-run";
-    assertThat(succeed(script(empty, command)).out()).doesNotContain(unchecked);
+    assertThat(script(empty, command).assertExitCode(0).out()).doesNotContain(unchecked);
 
     upload(withRevokedToken);
     Map<String, String> withoutSpace = variables(empty);
     withoutSpace.put("TMPDIR", folder.resolve("missing").toString());
 
-    assertThat(succeed(new CommandRunner(withoutSpace).run(command.split(" "))).out())
+    assertThat(new CommandRunner(withoutSpace).run(command.split(" ")).assertExitCode(0).out())
         .containsSubsequence("Unchecked", unchecked, "Set TMPDIR");
   }
 
@@ -181,7 +181,8 @@ final class AlteredSnapshotsIT {
   void dryRunOnlyWarnsOfAnotherSealKey() {
     upload(ofOtherCluster);
 
-    assertThat(succeed(script(empty, "restore newest --move --dry-run")).err()).contains(OTHER_KEY);
+    assertThat(script(empty, "restore newest --move --dry-run").assertExitCode(0).err())
+        .contains(OTHER_KEY);
   }
 
   @Test
@@ -205,10 +206,11 @@ final class AlteredSnapshotsIT {
   @Test
   void verifyDoesNotVouchForAnotherSealKey() {
     String command = "verify newest --decrypt --json";
-    assertThat(succeed(script(production, command)).out()).containsPattern("Forgery\": ?true");
+    assertThat(script(production, command).assertExitCode(0).out())
+        .containsPattern("Forgery\": ?true");
 
     upload(ofOtherCluster);
-    Result verified = succeed(script(production, command));
+    Result verified = script(production, command).assertExitCode(0);
 
     assertThat(verified.err()).contains(OTHER_KEY);
     assertThat(verified.out()).containsPattern("Forgery\": ?false");
@@ -226,7 +228,7 @@ final class AlteredSnapshotsIT {
   void oldSnapshotUnderANewNameOnlyWarns(String command) {
     upload(old);
 
-    Result done = succeed(script(production, command));
+    Result done = script(production, command).assertExitCode(0);
 
     assertThat(done.err()).containsOnlyOnce(DOUBTFUL_TIME).contains("rebuilt");
     assertThat(done.out().contains(DOUBTFUL_TIME)).isEqualTo(command.matches("(recover|undo) .*"));
@@ -248,7 +250,7 @@ final class AlteredSnapshotsIT {
   final class Genuine {
     @Test
     void nightlyCopyFromAReplica() {
-      succeed(script(production, "snapshot --label second"));
+      script(production, "snapshot --label second").assertExitCode(0);
       Map<String, String> original = bucket;
       bucket = Buckets.newBucket("prod");
       for (String key : keysIn(original)) {
@@ -288,7 +290,7 @@ final class AlteredSnapshotsIT {
     }
 
     private void assertNextBackupIsQuiet(LocalCluster cluster, String label) {
-      succeed(script(cluster, "snapshot --label " + label));
+      script(cluster, "snapshot --label " + label).assertExitCode(0);
       new KvStore(cluster.admin(), "kv").write("db", OLD);
       assertQuiet(script(cluster, "undo " + label + " --dry-run"));
       assertQuiet(script(cluster, "recover kv/db --overwrite --yes --snapshot " + label));
@@ -323,12 +325,12 @@ final class AlteredSnapshotsIT {
         assertThat(recovered.err()).contains("couldn't be compared");
         Result read =
             new CommandLineProcess(folder, source).run("kv", "get", "kv/db", "--snapshot", address);
-        assertThat(succeed(read).err()).doesNotContain("seal key");
+        assertThat(read.assertExitCode(0).err()).doesNotContain("seal key");
       }
     }
 
     private static void assertQuiet(Result result) {
-      assertThat(succeed(result).out() + result.err()).doesNotContain(OTHER_KEY, DOUBTFUL_TIME);
+      assertThat(result.assertExitCode(0).output()).doesNotContain(OTHER_KEY, DOUBTFUL_TIME);
     }
   }
 
@@ -365,17 +367,12 @@ final class AlteredSnapshotsIT {
     return new CommandRunner(variables(cluster)).run(command.split(" "));
   }
 
-  private static Result succeed(Result result) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
-    return result;
-  }
-
   private static void assertReachesConfirmation(Result result) {
     assertThat(result.err()).contains("--confirm is missing").doesNotContain(OTHER_KEY);
   }
 
   private void assertStopped(Result result, int exitCode) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    result.assertExitCode(exitCode);
     assertThat(keysIn(bucket)).noneMatch(key -> key.contains("before-restore"));
     assertThat(new KvStore(production.admin(), "kv").read("db")).contains(NEW);
     assertThat(empty.admin().get("sys/mounts").data().keySet()).doesNotContain("kv/");

@@ -55,7 +55,7 @@ final class ArchivedSnapshotsIT {
 
     assertThat(searched()).containsExactly(OLDER);
     Result history = history();
-    assertThat(history.exitCode()).as(history.err()).isEqualTo(ExitCode.SUCCESS);
+    history.assertExitCode(ExitCode.SUCCESS);
     assertThat(history.out()).containsPattern("2025-12-24T13:00:00Z +\\d+ +\\d+ +[1-9]");
   }
 

@@ -113,7 +113,7 @@ abstract class HistoryFixture {
     Result result = new Result(cli.run(input, arguments), cli.out(), cli.err());
     assertThat(result.err()).doesNotContain("Internal error");
     if (exitCode >= 0) {
-      assertThat(result.exitCode()).as(result.toString()).isEqualTo(exitCode);
+      result.assertExitCode(exitCode);
     }
     return result;
   }

@@ -412,16 +412,16 @@ final class HistoryIT {
             .toList();
     assertThat(steps).hasSize(2);
     Result installed = step(steps.getFirst());
-    assertThat(installed.exitCode()).as(installed.out()).isZero();
+    installed.assertExitCode(0);
 
     takeOld(27);
     Result old = step(steps.getLast());
     takeOld(25);
     Result recent = step(steps.getLast());
 
-    assertThat(old.exitCode()).as(old.out()).isEqualTo(1);
+    old.assertExitCode(1);
     assertThat(old.out()).contains("--max-age", "result=failed");
-    assertThat(recent.exitCode()).as(recent.out()).isZero();
+    recent.assertExitCode(0);
     assertThat(recent.out()).contains("result=passed").doesNotContain("the-canary-value");
   }
 
@@ -544,7 +544,7 @@ final class HistoryIT {
     Result result =
         new CommandRunner(variables).answer(withKeys(answers), arguments.toArray(String[]::new));
     if (exitCode >= 0) {
-      assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+      result.assertExitCode(exitCode);
     }
     return result;
   }

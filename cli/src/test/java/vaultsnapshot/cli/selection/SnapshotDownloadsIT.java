@@ -40,7 +40,7 @@ final class SnapshotDownloadsIT {
 
       Result result = cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24");
 
-      assertThat(result.exitCode()).as(result.err()).isZero();
+      result.assertExitCode(0);
       assertThat(proxy.requests())
           .filteredOn(request -> request.getMethod().equals("HEAD"))
           .hasSize(SNAPSHOTS);

@@ -1,7 +1,5 @@
 package vaultsnapshot.support.commands;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +30,7 @@ public record JsonPlan(JsonObject json) {
 
   /** Checks the exit code, and that standard output is exactly one document. */
   public static JsonPlan of(Result result, int exitCode) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    result.assertExitCode(exitCode);
     return parse(result.out());
   }
 

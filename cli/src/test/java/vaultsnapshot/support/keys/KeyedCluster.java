@@ -1,7 +1,5 @@
 package vaultsnapshot.support.keys;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -204,12 +202,11 @@ public final class KeyedCluster implements AutoCloseable {
     List<String> words =
         new ArrayList<>(List.of("restore", snapshot.toString(), "--confirm=127.0.0.1"));
     words.addAll(List.of(options));
-    CommandLineProcess.Result result =
-        run(
+    return run(
             Stream.concat(itsKeys.stream(), input().stream()).toList(),
-            words.toArray(String[]::new));
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
-    return result.out();
+            words.toArray(String[]::new))
+        .assertExitCode(0)
+        .out();
   }
 
   /** Runs commands of the server's own CLI on a terminal, and returns the screen. */

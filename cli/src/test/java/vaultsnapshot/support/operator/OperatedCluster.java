@@ -225,7 +225,7 @@ public final class OperatedCluster implements AutoCloseable {
             new TestCommandLine(variables),
             List.of(),
             Stream.concat(Stream.of("diff"), Stream.of(snapshots)).toArray(String[]::new));
-    assertThat(result.exitCode()).as(result.err()).isZero();
+    result.assertExitCode(0);
     return result
         .out()
         .lines()

@@ -179,7 +179,7 @@ final class NodeOutageIT {
     assertThat(interrupted.err())
         .contains("lost its leader", "run the same command again")
         .doesNotContain("network.md", "standbyok");
-    assertThat(repeated.exitCode()).as(repeated.err()).isZero();
+    repeated.assertExitCode(0);
     assertThat(recovered).containsExactly("a", "b", "c");
   }
 

@@ -1,7 +1,5 @@
 package vaultsnapshot.core.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,7 +176,7 @@ record OutageCommands(LocalCluster cluster, Path folder) {
                 snapshot,
                 "--out",
                 file);
-    assertThat(saved.exitCode()).as(saved.err()).isZero();
+    saved.assertExitCode(0);
     return file;
   }
 

@@ -193,6 +193,11 @@ public final class LocalCluster implements AutoCloseable {
     return (isKnown ? nodes.getFirst() : leader()).api().withToken(keys.rootToken());
   }
 
+  /** Restarts the only node. */
+  public void restart() {
+    restart(nodes.getFirst());
+  }
+
   /** Kills a node, and starts and unseals it again. */
   public void restart(LocalNode node) {
     node.kill();

@@ -92,7 +92,7 @@ final class RecoverDamageIT {
               "--confirm",
               "127.0.0.1");
     }
-    assertThat(recovered.exitCode()).as(recovered.out() + recovered.err()).isZero();
+    recovered.assertExitCode(0);
     left = recoverableLines().stream().filter(line -> !line.startsWith("+")).toList();
   }
 
@@ -254,7 +254,7 @@ final class RecoverDamageIT {
   /** A transit key that was created again is refused, as the plan without --overwrite shows. */
   private static List<String> recoverableLines() {
     Result diff = run("diff", "before.snap");
-    assertThat(diff.exitCode()).as(diff.err()).isZero();
+    diff.assertExitCode(0);
     return diff.out().lines().filter(line -> !line.contains("transit/keys/again")).toList();
   }
 
@@ -379,7 +379,7 @@ final class RecoverDamageIT {
               "auth/userpass/users/ivan",
               "auth/approle/role/mailer",
               "sys/policies/acl/app-mail");
-      assertThat(result.exitCode()).as(result.err()).isZero();
+      result.assertExitCode(0);
     }
 
     /** The second tidying starts only when the first has ended. */

@@ -77,7 +77,7 @@ final class PromptsAndOutputIT {
     assertThat(api.statusOf("agreed/data/app")).hasValue(404);
 
     Result recovered = cli.answer(keys, "recover", "agreed/app", "--snapshot", file, "--yes");
-    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+    recovered.assertExitCode(0);
     assertThat(password(api, "agreed/data/app")).isEqualTo("old");
   }
 

@@ -73,7 +73,7 @@ final class RecoverSecretsIT {
       Thread.sleep(1_500);
       cli = commandLine(Buckets.newBucket("live"), vault.variables());
       Result taken = cli.run("snapshot");
-      assertThat(taken.exitCode()).as(taken.err()).isZero();
+      taken.assertExitCode(0);
     }
 
     /** Vault doesn't note when the settings were changed. */
@@ -166,7 +166,7 @@ final class RecoverSecretsIT {
       write(api, "shared/data/app", "staging");
       Map<String, String> bucket = Buckets.newBucket("staging");
       Result taken = commandLine(bucket, vault.variables()).run("snapshot");
-      assertThat(taken.exitCode()).as(taken.err()).isZero();
+      taken.assertExitCode(0);
       production.ca().writePem(folder.resolve("production.pem"));
       CommandRunner cli =
           commandLine(

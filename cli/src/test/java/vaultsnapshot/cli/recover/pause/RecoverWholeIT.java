@@ -494,7 +494,7 @@ final class RecoverWholeIT {
 
       assertBackupExists(result.out());
 
-      assertThat(result.exitCode()).as(result.err()).isZero();
+      result.assertExitCode(0);
       assertThat(result.err()).contains("auth/userpass/ is empty in this snapshot.");
       client.assertNothingIsLost(api);
     }
