@@ -48,10 +48,7 @@ final class StackProfileIT {
   static void deploy() throws IOException {
     LocalAws.shared().createBucket(BUCKET);
     LocalAws.shared()
-        .s3()
-        .putObject(
-            put -> put.bucket(BUCKET).key("kms/20261101T000000Z.snap"),
-            OpenableSnapshots.file("awskms.snap"));
+        .put(BUCKET, "kms/20261101T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
     Files.writeString(
         Files.createDirectory(home.resolve(".aws")).resolve("credentials"),
         "[ops]\naws_access_key_id = OPS\naws_secret_access_key = s\n");

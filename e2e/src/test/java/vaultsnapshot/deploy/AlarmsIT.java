@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.Metric;
@@ -67,10 +66,7 @@ final class AlarmsIT {
     String name = "alarms-" + UUID.randomUUID().toString().substring(0, 8);
     LocalAws aws = LocalAws.shared();
     aws.createBucket(name);
-    aws.s3()
-        .putObject(
-            put -> put.bucket(name).key(name + "/20260101T000000Z.snap"),
-            RequestBody.fromBytes(OpenableSnapshots.read("snapshot.snap")));
+    aws.put(name, name + "/20260101T000000Z.snap", OpenableSnapshots.read("snapshot.snap"));
     try (GuardedCommands job = new GuardedCommands(Policies.allBut());
         CloudWatchClient cloudWatch = aws.client(CloudWatchClient.builder())) {
       String path = InstalledTools.openBao().getParent() + ":" + System.getenv("PATH");

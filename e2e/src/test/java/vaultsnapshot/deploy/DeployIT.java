@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.support.Repository;
@@ -328,14 +326,7 @@ final class DeployIT {
   }
 
   private static List<String> keys() {
-    return stack
-        .aws()
-        .s3()
-        .listObjectsV2(list -> list.bucket(stack.physicalId("Bucket")))
-        .contents()
-        .stream()
-        .map(S3Object::key)
-        .toList();
+    return stack.aws().keys(stack.physicalId("Bucket"));
   }
 
   private static void checkThatOldSnapshotsAreTagged() {
@@ -484,10 +475,7 @@ final class DeployIT {
     }
 
     private static void store(String bucket, String key) {
-      stack
-          .aws()
-          .s3()
-          .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
+      stack.aws().put(bucket, key, "damaged");
     }
   }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -421,8 +420,7 @@ final class FindBucketIT {
 
   @Test
   void listNamesSnapshotsThatWereDeletedBeforeTheirTime() {
-    String bucket = "deleted-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("deleted");
     S3Client s3 = LocalAws.shared().s3();
     List<String> keys = new ArrayList<>();
     // The first one represents its month, and the second one only its hour.

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
@@ -73,11 +72,7 @@ final class RestoreTestIT {
         CraftedSnapshot.ofOpenBao()
             .withPlain("sys/expire/id/database/creds/app/1", new byte[64])
             .archive();
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            put -> put.bucket(stack.name).key(stack.name + "/20260101T000000Z.snap"),
-            RequestBody.fromBytes(damaged));
+    LocalAws.shared().put(stack.name, stack.name + "/20260101T000000Z.snap", damaged);
     job.variables.put("PATH", InstalledTools.openBao().getParent() + ":" + System.getenv("PATH"));
     job.input = String.join("\n", OpenableSnapshots.shares());
 

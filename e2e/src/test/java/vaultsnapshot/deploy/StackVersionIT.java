@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -117,8 +116,6 @@ final class StackVersionIT {
   private static void addAudit(StandInStack stack, Instant time, String version) {
     String key = "%s/audit/%s-000.json".formatted(stack.name, SnapshotName.stamp(time));
     String record = Json.of("finishedAt", time.toString(), "toolVersion", version).toString();
-    LocalAws.shared()
-        .s3()
-        .putObject(request -> request.bucket(stack.name).key(key), RequestBody.fromString(record));
+    LocalAws.shared().put(stack.name, key, record);
   }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
@@ -193,11 +192,7 @@ final class StandInStack implements AutoCloseable {
 
   String addSnapshot(Instant time, Optional<String> label) {
     String key = new SnapshotName(name, time, label).key();
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            request -> request.bucket(name).key(key),
-            RequestBody.fromBytes(SyntheticSnapshot.small(1)));
+    LocalAws.shared().put(name, key, SyntheticSnapshot.small(1));
     return key;
   }
 

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -87,13 +86,10 @@ final class StatusIT {
       assertThat(cli.run(check).assertExitCode(1).out())
           .contains("failed: The bucket has no usable snapshot");
       LocalAws.shared()
-          .s3()
-          .putObject(
-              request ->
-                  request
-                      .bucket(stack.name)
-                      .key(new SnapshotName(stack.name, now, Optional.of("by-hand")).key()),
-              RequestBody.fromString("snapshot"));
+          .put(
+              stack.name,
+              new SnapshotName(stack.name, now, Optional.of("by-hand")).key(),
+              "snapshot");
       assertThat(cli.run(check).assertExitCode(1).out())
           .contains("failed: No scheduled backup has succeeded");
     }
@@ -320,7 +316,7 @@ final class StatusIT {
     try (StandInStack stack = new StandInStack(Map.of())) {
       stack.addSnapshot(now.minus(Duration.ofHours(5)));
       String key = stack.addSnapshot(now);
-      LocalAws.shared().s3().putObject(put -> put.bucket(stack.name).key(key), RequestBody.empty());
+      LocalAws.shared().put(stack.name, key, "");
 
       assertThat(cli.run("status").assertExitCode(1).out()).contains("overdue, 5 h ago");
     }

@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.model.KeyState;
@@ -79,10 +78,7 @@ final class UninstallIT {
   private String storePackageOfDefaultStack(Path folder) throws IOException {
     String bucket = "packages-" + name;
     aws.createBucket(bucket);
-    aws.s3()
-        .putObject(
-            object -> object.bucket(bucket).key("production/package"),
-            RequestBody.fromString("zip"));
+    aws.put(bucket, "production/package", "zip");
     Files.writeString(
         folder.resolve("samconfig.toml"),
         """
@@ -118,7 +114,7 @@ final class UninstallIT {
 
   private void storeVersionsAndADeleteMarker(String bucket) {
     for (String key : List.of("staging/kept.snap", "staging/expired.snap")) {
-      aws.s3().putObject(object -> object.bucket(bucket).key(key), RequestBody.fromString("data"));
+      aws.put(bucket, key, "data");
     }
     aws.s3().deleteObject(object -> object.bucket(bucket).key("staging/expired.snap"));
   }

@@ -11,7 +11,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,8 +97,7 @@ final class PrepareBackupsIT {
   void versionsOfExactlyOneKeyAreDownloaded() throws Exception {
     LocalAws aws = LocalAws.shared();
     S3Client s3 = aws.s3();
-    String bucket = "versions-" + UUID.randomUUID();
-    aws.createBucket(bucket);
+    String bucket = aws.newBucket("versions");
     for (String day : List.of("day1", "day2", "day3")) {
       for (String key : List.of("vault/raft.snap", "vault/raft.snap.staging")) {
         s3.putObject(put -> put.bucket(bucket).key(key), folder.resolve(day + "/raft.snap"));

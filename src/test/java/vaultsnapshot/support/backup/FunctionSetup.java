@@ -18,7 +18,6 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.aws.LocalAws;
@@ -155,9 +154,7 @@ public final class FunctionSetup {
   }
 
   public List<String> keys() {
-    return s3().listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
-        .map(S3Object::key)
-        .toList();
+    return aws().keys(bucket);
   }
 
   /** Returns the keys of uploads that were neither completed nor aborted. */

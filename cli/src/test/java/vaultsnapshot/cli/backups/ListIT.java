@@ -8,7 +8,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -21,8 +20,7 @@ final class ListIT {
   @Test
   void terminalSaysHowLongTheNewestSnapshotIsKept(@TempDir Path folder) throws Exception {
     LocalAws aws = LocalAws.shared();
-    String bucket = "list-" + UUID.randomUUID();
-    aws.createBucket(bucket);
+    String bucket = aws.newBucket("list");
     aws.s3()
         .putObject(
             put ->

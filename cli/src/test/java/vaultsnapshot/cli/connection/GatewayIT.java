@@ -180,8 +180,7 @@ final class GatewayIT {
 
   @Test
   void secretIsRecoveredFromABackupOfTheCommand() {
-    String bucket = "gateway-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("gateway");
     variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
     admin.post("secret/db", Json.of("password", "first"));
     succeed(List.of(), "snapshot");

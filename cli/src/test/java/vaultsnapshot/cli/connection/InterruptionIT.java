@@ -24,7 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.commands.CommandLineProcess;
@@ -187,9 +186,7 @@ final class InterruptionIT {
   }
 
   private List<String> keys() {
-    return s3().listObjectsV2(request -> request.bucket(bucket)).contents().stream()
-        .map(S3Object::key)
-        .toList();
+    return LocalAws.shared().keys(bucket);
   }
 
   private static S3Client s3() {

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -74,13 +73,9 @@ final class OpenIT {
             .start();
     data = SampleData.create(original.admin());
     writeVersions(original.admin());
-    String bucket = "open-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("open");
     Path snapshot = snapshotThatNeedsOtherSystems(original.admin());
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            request -> request.bucket(bucket).key("production/20261217T060000Z.snap"), snapshot);
+    LocalAws.shared().put(bucket, "production/20261217T060000Z.snap", snapshot);
 
     CONNECTIONS.set(0);
     opened =

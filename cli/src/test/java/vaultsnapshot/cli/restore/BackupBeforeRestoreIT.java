@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -32,8 +31,7 @@ final class BackupBeforeRestoreIT {
 
   @Test
   void backupExistsDespiteAnEmptyResponseToItsCommit(@TempDir Path folder) {
-    String bucket = "before-restore-" + UUID.randomUUID();
-    aws.createBucket(bucket);
+    String bucket = aws.newBucket("before-restore");
     new BaoSetup(cluster.admin()).kv("app");
     Map<String, String> variables = new Operator(cluster, folder).variables();
     variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));

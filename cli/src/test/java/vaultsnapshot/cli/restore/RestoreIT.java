@@ -19,7 +19,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.commands.CommandLineProcess;
@@ -405,8 +404,6 @@ final class RestoreIT {
   }
 
   private static List<String> keys() {
-    return LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).contents().stream()
-        .map(S3Object::key)
-        .toList();
+    return LocalAws.shared().keys(BUCKET);
   }
 }

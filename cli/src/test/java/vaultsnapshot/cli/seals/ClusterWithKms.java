@@ -62,7 +62,7 @@ final class ClusterWithKms implements AutoCloseable {
   }
 
   void loseKmsKey() {
-    LocalAws.shared().setKmsKeyEnabled(kmsKey, false);
+    LocalAws.shared().disableKmsKey(kmsKey);
   }
 
   private BaoAnswer rekey(String path, int count, List<String> keys) {

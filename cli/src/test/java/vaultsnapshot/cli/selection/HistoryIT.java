@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
@@ -391,15 +390,8 @@ final class HistoryIT {
     Path server = Product.chosen().program();
     Files.writeString(folder.resolve("server"), "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(server));
     assertThat(step("tar -czf cli.tar.gz vault-snapshot-1.0").exitCode()).isZero();
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            put -> put.bucket(bucket).key("vault-snapshot.tar.gz"), folder.resolve("cli.tar.gz"));
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            put -> put.bucket(bucket).key(server.getFileName().toString()),
-            folder.resolve("server"));
+    LocalAws.shared().put(bucket, "vault-snapshot.tar.gz", folder.resolve("cli.tar.gz"));
+    LocalAws.shared().put(bucket, server.getFileName().toString(), folder.resolve("server"));
     List<String> steps =
         Pattern.compile("(?m)^ {8}run: \\|\\n((?: {10}.*\\n)+)")
             .matcher(workflow())
@@ -509,10 +501,7 @@ final class HistoryIT {
 
   private String store(String name, byte[] content) throws IOException {
     if (storage == Storage.S3) {
-      LocalAws.shared()
-          .s3()
-          .putObject(
-              put -> put.bucket(bucket).key("vault/" + name), RequestBody.fromBytes(content));
+      LocalAws.shared().put(bucket, "vault/" + name, content);
     } else {
       Path file = Path.of(history(), name);
       Files.createDirectories(file.getParent());

@@ -3,10 +3,8 @@ package vaultsnapshot.cli.selection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import java.util.UUID;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.fakes.FaultProxy;
@@ -20,14 +18,10 @@ final class SnapshotDownloadsIT {
   @Test
   void seriesNeedsOneHeadPerSnapshotAndReusesItsConnections() {
     LocalAws aws = LocalAws.shared();
-    String bucket = "series-" + UUID.randomUUID();
-    aws.createBucket(bucket);
+    String bucket = aws.newBucket("series");
     for (int hour = 0; hour < SNAPSHOTS; hour++) {
       String key = "prod/20251224T%02d0000Z.snap".formatted(hour);
-      aws.s3()
-          .putObject(
-              put -> put.bucket(bucket).key(key),
-              RequestBody.fromFile(OpenableSnapshots.file("snapshot.snap")));
+      aws.put(bucket, key, OpenableSnapshots.file("snapshot.snap"));
     }
     CommandRunner cli =
         new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));

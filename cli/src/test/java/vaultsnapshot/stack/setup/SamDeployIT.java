@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,8 +70,7 @@ final class SamDeployIT {
   @Test
   void newEnvironmentDeploysFromAnEmptyFileAndSavesParameters() throws Exception {
     build();
-    String bucket = "artifacts-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("artifacts");
     SamConfig empty = SamConfig.read(Files.writeString(file, "")).in("eu");
     DeployDefaults.addTo(empty.withSetting("s3_bucket", bucket), LocalAws.REGION).write();
 

@@ -131,7 +131,7 @@ public final class Drill implements AutoCloseable {
     System.out.println("KMS key lost, with HashiCorp Vault");
     prepare();
     walk(Page.read("docs/setup/spare-key.md").commandBlocks());
-    aws.setKmsKeyEnabled(KMS_KEY, false);
+    aws.disableKmsKey(KMS_KEY);
     destroy();
     // This page is written for auto-unseal, so none of its commands is left out.
     autoUnseal = false;

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.iam.GuardedAws;
@@ -85,9 +84,7 @@ final class DrillAccount implements AutoCloseable {
   }
 
   private List<String> objects() {
-    return aws.s3().listObjectsV2(list -> list.bucket(BUCKET)).contents().stream()
-        .map(S3Object::key)
-        .toList();
+    return aws.keys(BUCKET);
   }
 
   /** Downloads the snapshots that the directory doesn't have yet. */

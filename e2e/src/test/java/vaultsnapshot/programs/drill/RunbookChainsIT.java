@@ -253,7 +253,7 @@ final class RunbookChainsIT {
       outage.useSealsKms();
       outage.follow(pages.section(SPARE_KEY));
       outage.account.loseRegion();
-      LocalAws.shared().setKmsKeyEnabled("lost-region", false);
+      LocalAws.shared().disableKmsKey("lost-region");
       for (LocalNode node : outage.cluster.nodes()) {
         node.kill();
         node.configure(List.of(), "new-region");
@@ -277,7 +277,7 @@ final class RunbookChainsIT {
         }
       }
 
-      LocalAws.shared().setKmsKeyEnabled("new-region", false);
+      LocalAws.shared().disableKmsKey("new-region");
       assertThat(outage.operator.type("vault-snapshot verify --decrypt --without-kms"))
           .contains("s3://vault-snapshot-recovery-", "Passed");
     }

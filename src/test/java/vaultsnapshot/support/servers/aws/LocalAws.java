@@ -3,17 +3,21 @@ package vaultsnapshot.support.servers.aws;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -50,13 +54,7 @@ public final class LocalAws implements AutoCloseable {
             .tlsTrustManagersProvider(() -> new TrustManager[] {ca.trustManager()})
             .build();
     this.s3 = s3At(server.endpoint());
-    this.secretsManager =
-        SecretsManagerClient.builder()
-            .httpClient(http)
-            .endpointOverride(server.endpoint())
-            .region(Region.of(REGION))
-            .credentialsProvider(credentials())
-            .build();
+    this.secretsManager = client(SecretsManagerClient.builder());
   }
 
   /** Returns an instance for all tests of this JVM. The first call starts it. */
@@ -97,6 +95,13 @@ public final class LocalAws implements AutoCloseable {
         .build();
   }
 
+  /** Creates a versioned bucket whose name starts with this word, and returns the name. */
+  public String newBucket(String purpose) {
+    String name = purpose + "-" + UUID.randomUUID();
+    createBucket(name);
+    return name;
+  }
+
   /** Creates a versioned bucket. */
   public void createBucket(String name) {
     s3.createBucket(request ->
@@ -105,31 +110,37 @@ public final class LocalAws implements AutoCloseable {
         request.bucket(name).versioningConfiguration(status -> status.status("Enabled")));
   }
 
+  public void put(String bucket, String key, Path file) {
+    s3.putObject(request -> request.bucket(bucket).key(key), file);
+  }
+
+  public void put(String bucket, String key, byte[] content) {
+    s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromBytes(content));
+  }
+
+  public void put(String bucket, String key, String text) {
+    s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString(text));
+  }
+
+  /** Returns the keys of a bucket's current objects. */
+  public List<String> keys(String bucket) {
+    return s3.listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
+        .map(S3Object::key)
+        .toList();
+  }
+
   /** Returns the ARN of a KMS key. The first call with a name creates it. */
   public synchronized String kmsKey(String name) {
-    try (KmsClient kms = kms()) {
+    try (KmsClient kms = client(KmsClient.builder())) {
       return kmsKeys.computeIfAbsent(name, _ -> kms.createKey().keyMetadata().arn());
     }
   }
 
-  /** Disables or enables the KMS key with this name. */
-  public void setKmsKeyEnabled(String name, boolean enabled) {
-    try (KmsClient kms = kms()) {
-      if (enabled) {
-        kms.enableKey(key -> key.keyId(kmsKey(name)));
-      } else {
-        kms.disableKey(key -> key.keyId(kmsKey(name)));
-      }
+  /** Disables the KMS key with this name. */
+  public void disableKmsKey(String name) {
+    try (KmsClient kms = client(KmsClient.builder())) {
+      kms.disableKey(key -> key.keyId(kmsKey(name)));
     }
-  }
-
-  private KmsClient kms() {
-    return KmsClient.builder()
-        .httpClient(http)
-        .endpointOverride(endpoint())
-        .region(Region.of(REGION))
-        .credentialsProvider(credentials())
-        .build();
   }
 
   /** Returns a client for any other service. */

@@ -9,7 +9,6 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import vaultsnapshot.support.servers.Waiting;
@@ -17,8 +16,7 @@ import vaultsnapshot.support.servers.Waiting;
 final class LocalstackProcessIT {
   @Test
   void dataIsNotInAFolderThatUsersShare() {
-    String bucket = "folder-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("folder");
     assertThat(Path.of("/tmp/localstack-s3-storage", bucket)).doesNotExist();
   }
 

@@ -1,17 +1,11 @@
 package vaultsnapshot.support.servers.proxies;
 
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import okhttp3.tls.HeldCertificate;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -67,44 +61,21 @@ public final class Listeners implements AutoCloseable {
   /** Restarts the server with the added listeners, and starts nginx. */
   public void start() {
     cluster.reconfigure();
-    folder.write(
-        "nginx.conf",
+    Nginx.start(
+        folder,
+        lastGatewayPort,
         """
-        daemon off;
-        master_process off;
-        user root;
-        pid nginx.pid;
-        events {}
-        http {
-          access_log off;
-          client_body_temp_path temp;
-          proxy_temp_path temp;
-          fastcgi_temp_path temp;
-          scgi_temp_path temp;
-          uwsgi_temp_path temp;
-          ssl_certificate %1$s;
-          ssl_certificate_key %1$s;
-          %2$s
-        }
+        access_log off;
+        ssl_certificate %1$s;
+        ssl_certificate_key %1$s;
+        %2$s
         """
             .formatted(file(certificateAndKey()), gateways));
-    String nginx = InstalledTools.nginx().toString();
-    List<String> command =
-        List.of(nginx, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
-    LocalProcess.start("nginx", folder, command, Map.of()).awaitReady(this::gatewayListens);
   }
 
   private String certificateAndKey() {
     HeldCertificate server = cluster.ca().serverCertificate(SocksProxy.NAME);
     return server.certificatePem() + server.privateKeyPkcs8Pem();
-  }
-
-  private boolean gatewayListens() {
-    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), lastGatewayPort)) {
-      return true;
-    } catch (IOException notYet) {
-      return false;
-    }
   }
 
   @Override

@@ -2,16 +2,11 @@ package vaultsnapshot.support.servers.proxies;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import okhttp3.tls.HeldCertificate;
-import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -40,61 +35,36 @@ public final class NginxGateway implements AutoCloseable {
         cluster.addresses().stream()
             .map(node -> "server " + node.getAuthority() + ";")
             .collect(Collectors.joining(" "));
-    folder.write("nginx.conf", configuration(nodes, cluster.leader().address()));
-    String program = InstalledTools.nginx().toString();
-    List<String> command =
-        List.of(program, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
-    LocalProcess.start("nginx", folder, command, Map.of()).awaitReady(this::listens);
+    Nginx.start(folder, port, configuration(nodes, cluster.leader().address()));
   }
 
-  /** Without a master, there is only one process to end, and it keeps the user who starts it. */
   private String configuration(String nodes, URI active) {
     return """
-    daemon off;
-    master_process off;
-    user root;
-    pid nginx.pid;
-    events {}
-    http {
-      access_log off;
-      client_body_temp_path temp;
-      proxy_temp_path temp;
-      fastcgi_temp_path temp;
-      scgi_temp_path temp;
-      uwsgi_temp_path temp;
-      upstream nodes { %1$s }
-      server {
-        listen 127.0.0.1:%2$d ssl;
-        ssl_certificate server.pem;
-        ssl_certificate_key server.pem;
-        client_max_body_size 0;
-        proxy_http_version 1.1;
-        proxy_buffering off;
-        proxy_request_buffering off;
-        if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
-        if ($http_cf_access_client_secret != "%3$s") { return 403; }
-        location /vault/ { proxy_pass %4$s/; }
-        location /small/ { client_max_body_size 4k; proxy_pass %4$s/; }
-        location /picky/ { proxy_pass %4$s/; }
-        location = /picky/v1/sys/leader { return 444; }
-        location /any/ { proxy_pass https://nodes/; }
-        location / {
-          access_log other-program.log;
-          default_type text/html;
-          return 200 "<html>Another program</html>";
-        }
+    access_log off;
+    upstream nodes { %1$s }
+    server {
+      listen 127.0.0.1:%2$d ssl;
+      ssl_certificate server.pem;
+      ssl_certificate_key server.pem;
+      client_max_body_size 0;
+      proxy_http_version 1.1;
+      proxy_buffering off;
+      proxy_request_buffering off;
+      if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
+      if ($http_cf_access_client_secret != "%3$s") { return 403; }
+      location /vault/ { proxy_pass %4$s/; }
+      location /small/ { client_max_body_size 4k; proxy_pass %4$s/; }
+      location /picky/ { proxy_pass %4$s/; }
+      location = /picky/v1/sys/leader { return 444; }
+      location /any/ { proxy_pass https://nodes/; }
+      location / {
+        access_log other-program.log;
+        default_type text/html;
+        return 200 "<html>Another program</html>";
       }
     }
     """
         .formatted(nodes, port, PASSWORD, active);
-  }
-
-  private boolean listens() {
-    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return true;
-    } catch (IOException notYet) {
-      return false;
-    }
   }
 
   /** Returns the requests since the last call that have passed the gateway, but not to Vault. */

@@ -1,15 +1,11 @@
 package vaultsnapshot.support.servers.proxies;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import okhttp3.tls.HeldCertificate;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
@@ -52,7 +48,10 @@ public final class ReverseProxy implements AutoCloseable {
                     retries == 0 ? -1 : retries,
                     port,
                     writeCertificate(ca)));
-    start(Product.chosen().program().toString(), "proxy", "-config=" + file);
+    List<String> command =
+        List.of(Product.chosen().program().toString(), "proxy", "-config=" + file);
+    LocalProcess.start("proxy", folder, command, Map.of())
+        .awaitReady(() -> LoopbackPorts.isListening(port));
   }
 
   /**
@@ -64,42 +63,23 @@ public final class ReverseProxy implements AutoCloseable {
         servers.stream()
             .map(server -> "server " + server.getAuthority() + " max_fails=0;")
             .collect(Collectors.joining(" "));
-    folder.write(
-        "nginx.conf",
+    Nginx.start(
+        folder,
+        port,
         """
-        daemon off;
-        master_process off;
-        user root;
-        pid nginx.pid;
-        events {}
-        http {
-          access_log access.log;
-          client_max_body_size 0;
-          client_body_temp_path temp;
-          proxy_temp_path temp;
-          fastcgi_temp_path temp;
-          scgi_temp_path temp;
-          uwsgi_temp_path temp;
-          upstream nodes { %1$s }
-          upstream others { %1$s }
-          server {
-            listen 127.0.0.1:%2$d ssl;
-            ssl_certificate %3$s;
-            ssl_certificate_key %3$s;
-            %4$s
-            location / { proxy_pass https://nodes; }
-          }
+        access_log access.log;
+        client_max_body_size 0;
+        upstream nodes { %1$s }
+        upstream others { %1$s }
+        server {
+          listen 127.0.0.1:%2$d ssl;
+          ssl_certificate %3$s;
+          ssl_certificate_key %3$s;
+          %4$s
+          location / { proxy_pass https://nodes; }
         }
         """
             .formatted(upstream, port, writeCertificate(ca), directives));
-    start(
-        InstalledTools.nginx().toString(),
-        "-p",
-        folder.path().toString(),
-        "-e",
-        "stderr",
-        "-c",
-        "nginx.conf");
   }
 
   /** Returns nginx's access log. */
@@ -111,18 +91,6 @@ public final class ReverseProxy implements AutoCloseable {
     HeldCertificate certificate = ca.serverCertificate();
     return folder.write(
         "server.pem", certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
-  }
-
-  private void start(String... command) {
-    LocalProcess.start("proxy", folder, List.of(command), Map.of()).awaitReady(this::listens);
-  }
-
-  private boolean listens() {
-    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return true;
-    } catch (IOException notYet) {
-      return false;
-    }
   }
 
   @Override

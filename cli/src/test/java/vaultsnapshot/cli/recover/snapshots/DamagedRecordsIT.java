@@ -411,13 +411,9 @@ final class DamagedRecordsIT {
   @Test
   @Tag("openbao-only")
   void historyNamesUnreadableItemsAndKeepsItsExitCode() {
-    String bucket = "damaged-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(bucket);
+    String bucket = LocalAws.shared().newBucket("damaged");
     Map.of("main/20251224T130000Z.snap", healthy, "main/20251224T140000Z.snap", withBadItems)
-        .forEach((key, file) ->
-            LocalAws.shared()
-                .s3()
-                .putObject(object -> object.bucket(bucket).key(key), Path.of(file)));
+        .forEach((key, file) -> LocalAws.shared().put(bucket, key, Path.of(file)));
     CommandRunner cli =
         new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
 
