@@ -3,10 +3,8 @@ package vaultsnapshot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.support.commands.Contexts;
 
 /** If VAULT_ADDR and BAO_ADDR differ, only commands that change no cluster run. */
 final class AddressGuardTest {
@@ -23,13 +21,9 @@ final class AddressGuardTest {
   private final PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
   private final CommandLine commands =
       new Commands(
-              new CommandContext(
-                  Map.of("VAULT_ADDR", "https://a.invalid", "BAO_ADDR", "https://b.invalid"),
-                  InputStream.nullInputStream(),
+              Contexts.printingTo(
                   stream,
-                  stream,
-                  false,
-                  InstantSource.system()))
+                  Map.of("VAULT_ADDR", "https://a.invalid", "BAO_ADDR", "https://b.invalid")))
           .commandLine();
 
   @ParameterizedTest

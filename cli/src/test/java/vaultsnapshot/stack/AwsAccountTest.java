@@ -2,8 +2,6 @@ package vaultsnapshot.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.Waiting;
@@ -68,10 +67,6 @@ final class AwsAccountTest {
   }
 
   private static List<String> linesOf(Path table) {
-    try {
-      return Files.exists(table) ? Files.readAllLines(table) : List.of();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.exists(table) ? Files.readAllLines(table) : List.of());
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.manual.Page;
 
 /** References to the project's own pages resolve. External URLs aren't checked. */
@@ -164,11 +164,7 @@ final class LinksTest {
   }
 
   private static String read(Path file) {
-    try {
-      // Unlike readString, this tolerates binary files.
-      return new String(Files.readAllBytes(file), UTF_8);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    // Unlike readString, this tolerates binary files.
+    return Unchecked.get(() -> new String(Files.readAllBytes(file), UTF_8));
   }
 }

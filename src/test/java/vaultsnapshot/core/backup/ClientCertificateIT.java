@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.event.BackupRequest;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoSetup;
@@ -51,11 +50,7 @@ final class ClientCertificateIT {
     listener.addProperty("tls_require_and_verify_client_cert", "true");
     Path ca = Path.of(listener.get("tls_cert_file").getAsString()).resolveSibling("ca.pem");
     Path clientCas = ca.resolveSibling("client-cas.pem");
-    try {
-      Files.writeString(clientCas, Files.readString(ca) + ROOT.certificatePem());
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    Unchecked.run(() -> Files.writeString(clientCas, Files.readString(ca) + ROOT.certificatePem()));
     listener.addProperty("tls_client_ca_file", clientCas.toString());
   }
 

@@ -1,13 +1,12 @@
 package vaultsnapshot.core.catalog;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.LastingData;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.backup.TestReceipts;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
@@ -20,11 +19,7 @@ final class TinyArchive {
   private TinyArchive() {}
 
   private static VerifiedSnapshot verify() {
-    try {
-      return ArchiveVerifier.verify(new ByteArrayInputStream(BYTES));
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    return Unchecked.get(() -> ArchiveVerifier.verify(new ByteArrayInputStream(BYTES)));
   }
 
   static byte[] bytes(boolean damaged) {

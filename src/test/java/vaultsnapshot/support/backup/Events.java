@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 
 /** The events of the folder {@code events/}, and variants of them. */
 public final class Events {
@@ -33,12 +34,9 @@ public final class Events {
 
   /** Reads a file. */
   public static JsonObject file(String name) {
-    try {
-      return Json.object(Files.readString(FOLDER.resolve(name)))
-          .orElseThrow(() -> new AssertionError(name + " is not a JSON object"));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() ->
+        Json.object(Files.readString(FOLDER.resolve(name)))
+            .orElseThrow(() -> new AssertionError(name + " is not a JSON object")));
   }
 
   static String fileAt(String name, Instant time) {

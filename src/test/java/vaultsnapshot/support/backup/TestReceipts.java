@@ -2,8 +2,6 @@ package vaultsnapshot.support.backup;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
+import vaultsnapshot.support.Unchecked;
 
 /** Receipts for tests. */
 public final class TestReceipts {
@@ -89,10 +88,6 @@ public final class TestReceipts {
   private static Receipt changed(Consumer<JsonObject> change) {
     JsonObject receipt = JsonParser.parseString(full().toJson()).getAsJsonObject();
     change.accept(receipt);
-    try {
-      return Receipt.fromJson("receipt", receipt.toString());
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    return Unchecked.get(() -> Receipt.fromJson("receipt", receipt.toString()));
   }
 }

@@ -1,7 +1,5 @@
 package vaultsnapshot.support.clients;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -32,12 +31,8 @@ public final class Terraform implements AutoCloseable {
     // With parallel writes, an apply can fail with "group already exists" in an empty cluster.
     this.variables.put("TF_CLI_ARGS_apply", "-parallelism=1");
     Path source = Repository.file("src/test/resources/terraform");
-    try {
-      for (String name : List.of("main.tf", "ci.pub", "team")) {
-        Files.createSymbolicLink(folder.resolve(name), source.resolve(name));
-      }
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
+    for (String name : List.of("main.tf", "ci.pub", "team")) {
+      Unchecked.run(() -> Files.createSymbolicLink(folder.resolve(name), source.resolve(name)));
     }
     run("init", "-plugin-dir=" + installation.resolve("plugins"));
   }
@@ -72,11 +67,7 @@ public final class Terraform implements AutoCloseable {
   }
 
   private String read(String name) {
-    try {
-      return Files.readString(folder.resolve(name));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.readString(folder.resolve(name)));
   }
 
   private String run(String... arguments) {

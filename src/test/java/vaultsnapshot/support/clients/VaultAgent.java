@@ -1,13 +1,12 @@
 package vaultsnapshot.support.clients;
 
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoSetup;
@@ -51,11 +50,7 @@ public final class VaultAgent implements AutoCloseable {
   }
 
   private String read() {
-    try {
-      return Files.readString(rendered);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.readString(rendered));
   }
 
   @Override

@@ -17,6 +17,7 @@ import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
 import mockwebserver3.SocketEffect;
 import okio.Buffer;
+import vaultsnapshot.support.Unchecked;
 
 /** Starts HTTP servers on loopback, whose responses the tests compute. */
 public final class LoopbackServer {
@@ -59,11 +60,7 @@ public final class LoopbackServer {
             return new MockResponse.Builder().add100Continue().build();
           }
         });
-    try {
-      server.start(InetAddress.getLoopbackAddress(), 0);
-    } catch (IOException noPort) {
-      throw new UncheckedIOException(noPort);
-    }
+    Unchecked.run(() -> server.start(InetAddress.getLoopbackAddress(), 0));
     return server;
   }
 
@@ -94,11 +91,7 @@ public final class LoopbackServer {
   /** Sends the first bytes of a body, and then closes the connection or nothing more. */
   public static MockResponse cut(MockResponse whole, long afterBytes, SocketEffect end) {
     Buffer body = new Buffer();
-    try {
-      Objects.requireNonNull(whole.getBody()).writeTo(body);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    Unchecked.run(() -> Objects.requireNonNull(whole.getBody()).writeTo(body));
     Buffer start = new Buffer();
     start.write(body, afterBytes);
     return whole

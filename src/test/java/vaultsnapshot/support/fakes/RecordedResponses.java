@@ -1,12 +1,11 @@
 package vaultsnapshot.support.fakes;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import mockwebserver3.MockResponse;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 
 /** Responses of a real Vault 1.21.4, read from answers.md. */
 public final class RecordedResponses {
@@ -39,10 +38,6 @@ public final class RecordedResponses {
   }
 
   private static String text() {
-    try {
-      return Files.readString(Repository.file(RECORDS));
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return Unchecked.get(() -> Files.readString(Repository.file(RECORDS)));
   }
 }

@@ -14,6 +14,7 @@ import javax.net.ssl.TrustManager;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import vaultsnapshot.core.aws.NativeCrypto;
+import vaultsnapshot.support.Unchecked;
 
 /** A private CA. Its certificates are valid for one day. */
 public final class LocalCa {
@@ -85,11 +86,7 @@ public final class LocalCa {
 
   /** Writes the CA's certificate to a PEM file. */
   public Path writePem(Path file) {
-    try {
-      return Files.writeString(file, pem());
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.writeString(file, pem()));
   }
 
   /** Writes the CA's certificate to a PKCS#12 file for {@code javax.net.ssl.trustStore}. */

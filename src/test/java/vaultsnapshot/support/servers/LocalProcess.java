@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Unchecked;
 
 /** A server process with a log file. */
 public final class LocalProcess implements AutoCloseable {
@@ -39,11 +40,7 @@ public final class LocalProcess implements AutoCloseable {
             .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(environment);
-    try {
-      return new LocalProcess(name, log, folder.start(builder));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> new LocalProcess(name, log, folder.start(builder)));
   }
 
   public boolean isAlive() {
@@ -116,11 +113,7 @@ public final class LocalProcess implements AutoCloseable {
   }
 
   public String log() {
-    try {
-      return Files.readString(log);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.readString(log));
   }
 
   /** Kills the process with SIGKILL and waits until it has ended. */

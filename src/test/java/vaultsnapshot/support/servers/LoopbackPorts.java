@@ -1,7 +1,6 @@
 package vaultsnapshot.support.servers;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -11,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import vaultsnapshot.support.Unchecked;
 
 /**
  * Finds free TCP ports on 127.0.0.1.
@@ -51,12 +51,8 @@ public final class LoopbackPorts {
   }
 
   private static boolean isFree(int port) {
-    try {
-      if (LOCKS.tryLock(port, 1, false) == null) {
-        return false;
-      }
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
+    if (Unchecked.get(() -> LOCKS.tryLock(port, 1, false)) == null) {
+      return false;
     }
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return socket.isBound();
@@ -67,13 +63,10 @@ public final class LoopbackPorts {
 
   private static FileChannel openLocks() {
     String user = System.getProperty("user.name");
-    try {
-      return FileChannel.open(
-          Path.of(System.getProperty("java.io.tmpdir"), "vault-snapshot-ports-" + user),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.WRITE);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() ->
+        FileChannel.open(
+            Path.of(System.getProperty("java.io.tmpdir"), "vault-snapshot-ports-" + user),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE));
   }
 }

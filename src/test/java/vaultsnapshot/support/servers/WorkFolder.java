@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import vaultsnapshot.support.Unchecked;
 
 /**
  * A folder for servers. When you close it, or when the JVM ends, its processes are killed and its
@@ -33,11 +34,8 @@ public final class WorkFolder implements AutoCloseable {
 
   /** Creates a folder that only the current user can read. */
   public static WorkFolder temporary(String name) {
-    try {
-      return new WorkFolder(Files.createTempDirectory("vault-snapshot-" + name + "-"));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(
+        () -> new WorkFolder(Files.createTempDirectory("vault-snapshot-" + name + "-")));
   }
 
   /**
@@ -49,11 +47,8 @@ public final class WorkFolder implements AutoCloseable {
         || MEMORY.toFile().getUsableSpace() < MIN_MEMORY_BYTES) {
       return temporary("cluster");
     }
-    try {
-      return new WorkFolder(Files.createTempDirectory(MEMORY, "vault-snapshot-cluster-"));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(
+        () -> new WorkFolder(Files.createTempDirectory(MEMORY, "vault-snapshot-cluster-")));
   }
 
   public Path path() {
@@ -67,20 +62,12 @@ public final class WorkFolder implements AutoCloseable {
 
   /** Creates a subfolder if it doesn't exist. */
   public Path folder(String name) {
-    try {
-      return Files.createDirectories(path.resolve(name));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.createDirectories(path.resolve(name)));
   }
 
   /** Writes a text file. */
   public Path write(String name, String text) {
-    try {
-      return Files.writeString(path.resolve(name), text);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.writeString(path.resolve(name), text));
   }
 
   /** Starts a process that is killed when this folder is closed. */

@@ -1,9 +1,8 @@
 package vaultsnapshot.support.snapshots;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 
 /** Snapshots of former test clusters, for tests that don't decrypt them. */
 public final class RecordedSnapshots {
@@ -27,10 +26,6 @@ public final class RecordedSnapshots {
   }
 
   private static byte[] resource(String path) {
-    try {
-      return Files.readAllBytes(Repository.file("src/test/resources/" + path));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> Files.readAllBytes(Repository.file("src/test/resources/" + path)));
   }
 }

@@ -4,7 +4,6 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
@@ -21,6 +20,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.io.output.CloseShieldOutputStream;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.support.Unchecked;
 
 /** Valid snapshots of any size, in the format of OpenBao 2.7. */
 public final class SyntheticSnapshot {
@@ -61,11 +61,7 @@ public final class SyntheticSnapshot {
 
   private static byte[] archiveOf(List<byte[]> entries, long index) {
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    try {
-      write(snapshot, entries, index);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    Unchecked.run(() -> write(snapshot, entries, index));
     return snapshot.toByteArray();
   }
 

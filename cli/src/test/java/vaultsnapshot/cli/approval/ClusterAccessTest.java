@@ -3,10 +3,6 @@ package vaultsnapshot.cli.approval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,19 +18,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.Use;
 import vaultsnapshot.support.clients.TestVaultClient;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 
 final class ClusterAccessTest {
-  private final PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-  private final CommandContext context =
-      new CommandContext(
-          Map.of("VAULT_TOKEN", "token"),
-          InputStream.nullInputStream(),
-          unused,
-          unused,
-          false,
-          InstantSource.system());
+  private final CommandContext context = Contexts.silent(Map.of("VAULT_TOKEN", "token"));
 
   @Test
   void runStaysWithTheClusterThatItDescribed() throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandLineProcess.Running;
@@ -361,11 +362,8 @@ final class OpenIT {
     variables.put("VAULT_TOKEN", OWN_TOKEN);
     variables.put("VAULT_NAMESPACE", "team");
     variables.put("BAO_AGENT_ADDR", other);
-    try {
-      return new CommandLineProcess(Files.createTempDirectory(folder, "run"), variables);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(
+        () -> new CommandLineProcess(Files.createTempDirectory(folder, "run"), variables));
   }
 
   /** Returns a folder with the installed server, as administrators have it on their PATH. */

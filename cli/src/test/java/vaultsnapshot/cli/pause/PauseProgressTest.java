@@ -5,31 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchIOException;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 final class PauseProgressTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final PrintStream screen = new PrintStream(out, true, UTF_8);
-  private final PauseProgress progress =
-      new PauseProgress(
-          new CommandContext(
-              Map.of(),
-              InputStream.nullInputStream(),
-              screen,
-              screen,
-              false,
-              InstantSource.system()));
+  private final PauseProgress progress = new PauseProgress(Contexts.printingTo(screen, Map.of()));
 
   @Test
   void deniedEndAsksForAnAdministrator() {

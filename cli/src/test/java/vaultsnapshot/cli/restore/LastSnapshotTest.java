@@ -2,10 +2,6 @@ package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -15,6 +11,7 @@ import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeBucket;
 
 final class LastSnapshotTest {
@@ -34,10 +31,7 @@ final class LastSnapshotTest {
             false,
             Optional.empty());
     CatalogConnection store = new CatalogConnection(settings, bucket.bucket(settings).s3());
-    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-    CommandContext context =
-        new CommandContext(
-            Map.of(), InputStream.nullInputStream(), unused, unused, false, InstantSource.system());
+    CommandContext context = Contexts.silent(Map.of());
 
     Optional<String> step =
         LastSnapshot.step(context, SnapshotInBucket.select(store, "prod/20261122T020000Z.snap"));

@@ -9,7 +9,6 @@ import com.google.gson.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -43,6 +42,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -168,11 +168,9 @@ final class RevertIT {
     cli.when(
         BACKING_UP,
         () -> {
-          try {
-            Files.createSymbolicLink(directories().getFirst().resolve(name), Path.of("/dev/full"));
-          } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-          }
+          Unchecked.run(() ->
+              Files.createSymbolicLink(
+                  directories().getFirst().resolve(name), Path.of("/dev/full")));
         });
     return cli;
   }

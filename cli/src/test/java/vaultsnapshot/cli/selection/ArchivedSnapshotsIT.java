@@ -2,11 +2,6 @@ package vaultsnapshot.cli.selection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +17,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.shell.AwsCli;
@@ -106,16 +102,7 @@ FROM                  UNTIL                 CHANGES
   private List<String> searched() throws Exception {
     Map<String, String> variables = new HashMap<>(LocalAws.shared().environment());
     variables.putAll(cli.variables());
-    PrintStream nowhere =
-        new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
-    CommandContext context =
-        new CommandContext(
-            variables,
-            InputStream.nullInputStream(),
-            nowhere,
-            nowhere,
-            false,
-            InstantSource.system());
+    CommandContext context = Contexts.silent(variables);
     List<String> keys = new ArrayList<>();
     try (SnapshotHistory history = SnapshotHistory.open(context)) {
       OlderSnapshots.before(context, history, "s3://" + bucket + "/" + NEWER)

@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -18,6 +16,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.trust.SnapshotChecks;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.Use;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeBucket;
 
 /** A real S3 can't be told when it stored an object. */
@@ -109,9 +108,7 @@ final class DoubtfulTimeTest {
   private String warning(String key, long indexInArchive) throws Exception {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(text, true, UTF_8);
-    CommandContext context =
-        new CommandContext(
-            Map.of(), InputStream.nullInputStream(), stream, stream, false, InstantSource.system());
+    CommandContext context = Contexts.printingTo(stream, Map.of());
     CatalogConnection store =
         new CatalogConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3());
     try (SnapshotGate gate =

@@ -7,12 +7,8 @@ import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +21,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeKms;
 import vaultsnapshot.support.fakes.RefusingPort;
@@ -225,10 +222,7 @@ final class ExternalHistoryIT extends HistoryFixture {
     storage = Storage.DIRECTORY;
     store("vault.snap", 5, 10);
     Path file = Path.of(history(), "vault.snap");
-    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-    CommandContext context =
-        new CommandContext(
-            Map.of(), InputStream.nullInputStream(), unused, unused, false, InstantSource.system());
+    CommandContext context = Contexts.silent(Map.of());
     new CommandLine(context.history()).parseArgs("--history", history());
     context.history().apply(context, List.of());
 
@@ -314,10 +308,7 @@ final class ExternalHistoryIT extends HistoryFixture {
     for (int hour = 1; hour <= 1_003; hour++) {
       store(hour + ".snap", dated(small, ago(hour)), now);
     }
-    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-    CommandContext context =
-        new CommandContext(
-            Map.of(), InputStream.nullInputStream(), unused, unused, false, InstantSource.system());
+    CommandContext context = Contexts.silent(Map.of());
     new CommandLine(context.history()).parseArgs("--history", history());
     context.history().apply(context, List.of());
 

@@ -6,9 +6,6 @@ import static vaultsnapshot.support.snapshots.OtherToolsFiles.dated;
 import static vaultsnapshot.support.snapshots.OtherToolsFiles.gzip;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,7 +13,6 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,6 +24,7 @@ import picocli.CommandLine;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.trust.Neighbors;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeKms;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -407,15 +404,7 @@ final class HistoryLayoutsIT extends HistoryFixture {
   }
 
   private CommandContext context() throws Exception {
-    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-    CommandContext context =
-        new CommandContext(
-            bucket.environment(folder),
-            InputStream.nullInputStream(),
-            unused,
-            unused,
-            false,
-            InstantSource.system());
+    CommandContext context = Contexts.silent(bucket.environment(folder));
     new CommandLine(context.history()).parseArgs("--history", history());
     context.history().apply(context, List.of());
     return context;

@@ -3,16 +3,14 @@ package vaultsnapshot.cli.selection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.FakeBucket;
 
 final class OlderSnapshotsTest {
@@ -30,13 +28,7 @@ final class OlderSnapshotsTest {
     }
     OlderSnapshots older =
         new OlderSnapshots(
-            new CommandContext(
-                Map.of(),
-                InputStream.nullInputStream(),
-                stream,
-                stream,
-                false,
-                InstantSource.system()),
+            Contexts.printingTo(stream, Map.of()),
             new CatalogHistory(
                 new CatalogConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3())),
             0);

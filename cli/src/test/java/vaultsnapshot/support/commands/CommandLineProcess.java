@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.Waiting;
@@ -161,11 +162,7 @@ public final class CommandLineProcess {
     builder.environment().put("PATH", System.getenv("PATH"));
     builder.environment().putAll(aws.environment());
     builder.environment().putAll(environment);
-    try {
-      return new Running(builder.start(), out, err);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> new Running(builder.start(), out, err));
   }
 
   public record Running(Process process, Path out, Path err) {

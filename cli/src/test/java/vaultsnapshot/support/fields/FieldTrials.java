@@ -5,8 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +15,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.backends.LocalIssuer;
 import vaultsnapshot.support.servers.backends.PostgresServer;
@@ -76,13 +75,11 @@ public final class FieldTrials {
   }
 
   public static JsonObject table(String name) {
-    try {
-      return Json.object(
-              Files.readString(Repository.file("cli/src/test/resources/fields/" + name + ".json")))
-          .orElseThrow();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() ->
+        Json.object(
+                Files.readString(
+                    Repository.file("cli/src/test/resources/fields/" + name + ".json")))
+            .orElseThrow());
   }
 
   /** Returns the paths that look like items in the server's API, and have no sample. */

@@ -6,7 +6,6 @@ import com.google.gson.JsonParser;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.Unchecked;
 
 /** Snapshots of former test clusters, with their unseal keys. */
 public final class OpenableSnapshots {
@@ -55,11 +55,8 @@ public final class OpenableSnapshots {
 
   /** Parses a JSON file from the snapshots' folder. */
   public static JsonObject json(String name) {
-    try {
-      return JsonParser.parseString(Files.readString(file(name))).getAsJsonObject();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(
+        () -> JsonParser.parseString(Files.readString(file(name))).getAsJsonObject());
   }
 
   public static byte[] read(String name) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
@@ -87,12 +88,8 @@ public final class PostgresServer implements AutoCloseable {
         new ProcessBuilder(client, "-h", "127.0.0.1", "-p", "" + port, "-U", user, "-Atc", sql)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     psql.environment().putAll(Map.of("PGPASSWORD", password, "PGDATABASE", "postgres"));
-    try {
-      return new String(psql.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-          .strip();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() ->
+        new String(psql.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package vaultsnapshot.support.servers.proxies;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import vaultsnapshot.support.Unchecked;
 
 /** Accepts TCP connections for a proxy. Each connection has its own thread. */
 public final class TcpListener implements AutoCloseable {
@@ -39,11 +39,7 @@ public final class TcpListener implements AutoCloseable {
 
   /** Listens on a free port of 127.0.0.1. */
   public static TcpListener onLoopback() {
-    try {
-      return on(InetAddress.ofLiteral("127.0.0.1"));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return Unchecked.get(() -> on(InetAddress.ofLiteral("127.0.0.1")));
   }
 
   /** Listens on a free port of an address. */
@@ -84,22 +80,14 @@ public final class TcpListener implements AutoCloseable {
   /** Closes all open connections. */
   public void drop() {
     for (Socket connection : open) {
-      try {
-        connection.close();
-      } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
+      Unchecked.run(connection::close);
     }
     open.clear();
   }
 
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    Unchecked.run(socket::close);
     drop();
     threads.shutdownNow();
   }
