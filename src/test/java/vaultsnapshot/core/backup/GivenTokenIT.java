@@ -1,9 +1,9 @@
 package vaultsnapshot.core.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -221,9 +221,5 @@ final class GivenTokenIT {
 
   private BaoApi api(String token) {
     return cluster.leader().api().withToken(token);
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -126,6 +127,14 @@ public final class SyntheticSnapshot {
     }
     tar.closeArchiveEntry();
     return HexFormat.of().formatHex(sha256.digest());
+  }
+
+  /** Returns the content of {@code state.bin} for these storage keys and values. */
+  public static byte[] state(Map<String, byte[]> entries) {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    entries.forEach(
+        (key, value) -> state.writeBytes(entry(key.getBytes(StandardCharsets.UTF_8), value)));
+    return state.toByteArray();
   }
 
   /** Returns the length and the Protobuf message {@code StorageEntry{1: Key, 2: Value}}. */

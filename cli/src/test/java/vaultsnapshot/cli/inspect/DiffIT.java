@@ -39,7 +39,6 @@ import vaultsnapshot.support.damage.Incident;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.backends.PostgresServer;
-import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
@@ -78,10 +77,7 @@ final class DiffIT {
   @BeforeAll
   static void takeFourSnapshots() {
     database = PostgresServer.start();
-    cluster =
-        LocalCluster.builder()
-            .configure(node -> node.addProperty("raw_storage_endpoint", true))
-            .start();
+    cluster = LocalCluster.builder().withRawStorage().start();
     admin = cluster.admin();
     keys = cluster.keys().quorum();
     LocalAws.shared().createBucket(BUCKET);
@@ -338,10 +334,12 @@ final class DiffIT {
     private static List<String> rekey() {
       String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
       JsonObject answer =
-          content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
+          admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)).content();
       for (String key : currentKeys) {
         answer =
-            content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
+            admin
+                .post(path + "update", Json.of("key", key, "nonce", answer.get("nonce")))
+                .content();
       }
       return Json.texts(answer, "keys_base64");
     }
@@ -353,10 +351,6 @@ final class DiffIT {
 
   private static int objectsInBucket() {
     return LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount();
-  }
-
-  private static JsonObject content(BaoAnswer answer) {
-    return Json.object(answer.body(), "data").orElse(answer.body());
   }
 
   /** Adds the long texts and numbers of all fields whose names sound like a secret. */

@@ -1,9 +1,9 @@
 package vaultsnapshot.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -89,7 +89,7 @@ final class OpenIT {
   private static void writeVersions(BaoApi api) {
     api.post("sys/mounts/versions", json("{'type':'kv','options':{'version':'2'}}"));
     for (String value : List.of("old", "new")) {
-      JsonObject body = json("{'data':{'value':'%s'}}".formatted(value));
+      JsonObject body = json("{'data':{'value':'%s'}}", value);
       // A new engine is unavailable for a moment.
       Waiting.until(
           "a new version",
@@ -120,9 +120,7 @@ final class OpenIT {
     namespaces.forEach(namespace -> createExpiredLease(api, namespace));
     api.put(
         "sys/audit/socket",
-        json(
-            "{'type':'socket','options':{'address':'127.0.0.1:%d'}}"
-                .formatted(OTHER_SYSTEMS.port())));
+        json("{'type':'socket','options':{'address':'127.0.0.1:%d'}}", OTHER_SYSTEMS.port()));
     Path file = api.snapshot(folder.resolve("original.snap"));
     namespaces.forEach(namespace -> api.delete(namespace + "sys/mounts/rabbitmq"));
     api.delete("sys/audit/socket");
@@ -136,8 +134,8 @@ final class OpenIT {
     api.post(
         namespace + "rabbitmq/config/connection",
         json(
-            "{'connection_uri':'http://127.0.0.1:%d','username':'a','password':'b','verify_connection':false}"
-                .formatted(OTHER_SYSTEMS.port())));
+            "{'connection_uri':'http://127.0.0.1:%d','username':'a','password':'b','verify_connection':false}",
+            OTHER_SYSTEMS.port()));
     api.post(namespace + "rabbitmq/config/lease", json("{'ttl':'1s','max_ttl':'1h'}"));
     api.post(namespace + "rabbitmq/roles/app", json("{'vhosts':'{}','tags':'management'}"));
     api.get(namespace + "rabbitmq/creds/app");
@@ -379,9 +377,5 @@ final class OpenIT {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
   }
 }

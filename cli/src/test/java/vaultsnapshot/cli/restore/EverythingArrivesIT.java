@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 import static vaultsnapshot.support.servers.vault.Product.OPENBAO;
 import static vaultsnapshot.support.servers.vault.Product.VAULT;
 
@@ -522,9 +523,5 @@ final class EverythingArrivesIT {
 
   private static Map<String, String> variables(LocalCluster cluster, String token) {
     return cluster.variables(Map.of("VAULT_TOKEN", token));
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 }

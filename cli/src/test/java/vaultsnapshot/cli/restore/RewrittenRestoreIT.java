@@ -1,9 +1,9 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -279,7 +279,7 @@ final class RewrittenRestoreIT {
             ? "sys/rotate/root/"
             : "sys/rekey/";
     BaoAnswer answer = admin.put(path + "init", json("{'secret_shares':1,'secret_threshold':1}"));
-    String nonce = content(answer).get("nonce").getAsString();
+    String nonce = answer.content().get("nonce").getAsString();
     for (String key : keys(cluster)) {
       JsonObject body = new JsonObject();
       body.addProperty("key", key);
@@ -288,12 +288,8 @@ final class RewrittenRestoreIT {
     }
     return new ClusterKeys(
         cluster.keys().rootToken(),
-        List.of(content(answer).getAsJsonArray("keys_base64").get(0).getAsString()),
+        List.of(answer.content().getAsJsonArray("keys_base64").get(0).getAsString()),
         1);
-  }
-
-  private static JsonObject content(BaoAnswer answer) {
-    return answer.body().get("data") instanceof JsonObject data ? data : answer.body();
   }
 
   /** The copy knows an old end of the lease, and would delete the user that it belongs to. */
@@ -318,8 +314,8 @@ final class RewrittenRestoreIT {
       admin.post(
           "rabbitmq/config/connection",
           json(
-              "{'connection_uri':'%s','username':'a','password':'b','verify_connection':false}"
-                  .formatted(address)));
+              "{'connection_uri':'%s','username':'a','password':'b','verify_connection':false}",
+              address));
       admin.post("rabbitmq/config/lease", json("{'ttl':'1s','max_ttl':'1h'}"));
       admin.post("rabbitmq/roles/app", json("{'vhosts':'{}','tags':'management'}"));
       JsonObject lease = new JsonObject();
@@ -342,10 +338,6 @@ final class RewrittenRestoreIT {
     } finally {
       broker.stop(0);
     }
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
   }
 
   private static List<String> keys(LocalCluster... clusters) {

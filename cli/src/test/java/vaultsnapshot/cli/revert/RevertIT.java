@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
@@ -80,7 +79,7 @@ final class RevertIT {
     Stream.of("single", "deleted")
         .forEach(name -> vault.write("secret/metadata/" + name, "{'max_versions':1}"));
     Stream.of("single", "deleted", "history", "tagged", "held", "revived")
-        .forEach(name -> put(name, "old"));
+        .forEach(name -> vault.putSecret(name, "old"));
     Stream.of("kv/a", "kv/b", "kv/gone", "moved/a")
         .forEach(path -> vault.write(path, "{'value':'old'}"));
     Stream.of("ann", "bob")
@@ -111,14 +110,6 @@ final class RevertIT {
     Stream.of("kv/a", "kv/b").forEach(path -> vault.write(path, "{'value':'new'}"));
     variables.putAll(vault.variables());
     variables.putAll(Map.of("HOME", home.toString(), "XDG_STATE_HOME", ""));
-  }
-
-  private static void put(String name, String value) {
-    vault.write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
-  }
-
-  private static String get(String name) {
-    return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
   }
 
   private static List<String> values() {
@@ -177,14 +168,14 @@ final class RevertIT {
 
   @Test
   void replacedValuesReturnAndLaterWorkStays() throws IOException {
-    put("single", "new");
+    vault.putSecret("single", "new");
     Result run = overwrite("kv/a kv/b secret/single");
     vault.write("kv/b", "{'value':'colleague'}");
 
     revert(run, 3);
 
     assertThat(values()).containsExactly("new", "colleague");
-    assertThat(get("single")).isEqualTo("new");
+    assertThat(vault.getSecret("single")).isEqualTo("new");
     assertThat(run.out())
         .contains("Irreversible without the backup", "Backup first.")
         .endsWith("Recovered 3 items.\n");
@@ -202,10 +193,10 @@ final class RevertIT {
   @Test
   void runThatLosesNothingTakesNoBackup() {
     vault.delete("kv/gone");
-    put("history", "new");
+    vault.putSecret("history", "new");
     assertThat(overwrite("kv/gone secret/history").assertExitCode(0).output())
         .doesNotContain("Backup");
-    put("history", "new");
+    vault.putSecret("history", "new");
     assertThat(
             vault
                 .undo(new TestCommandLine(variables), snapshot, "--path", "secret/history")
@@ -237,7 +228,7 @@ final class RevertIT {
 
   @Test
   void evictedSoftDeletedVersionIsInTheBackup() {
-    put("deleted", "new");
+    vault.putSecret("deleted", "new");
     vault.delete("secret/data/deleted");
     Result run = overwrite("secret/deleted");
     assertThat(run.out()).contains("Irreversible changes");
@@ -387,12 +378,12 @@ final class RevertIT {
 
   @Test
   void writeThatLosesItsCheckAndSetIsNotReverted() {
-    put("single", "new");
+    vault.putSecret("single", "new");
     try (FaultyConnection connection = new FaultyConnection(vault)) {
-      connection.beforeWrite("secret/data/single", () -> put("single", "colleague"));
+      connection.beforeWrite("secret/data/single", () -> vault.putSecret("single", "colleague"));
       revert(overwrite(connection.cli(), "kv/a secret/single"), 0);
     }
-    assertThat(get("single")).isEqualTo("colleague");
+    assertThat(vault.getSecret("single")).isEqualTo("colleague");
     assertThat(values()).containsOnly("new");
   }
 
@@ -557,21 +548,12 @@ final class RevertIT {
 
   @Test
   void shortcutTakesABackupIfItCannotReadTheMountsLimit() {
-    put("held", "new");
+    vault.putSecret("held", "new");
     // Only a snapshot's metadata in S3 tells its cluster without keys.
     variables.putAll(new CommandRunner(Buckets.newBucket("prod")).variables());
     variables.putAll(LocalAws.shared().environment());
     String key = new SnapshotName("prod", takenAt, Optional.empty()).key();
-    String clusterId = vault.admin().get("sys/health").body().get("cluster_id").getAsString();
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            request ->
-                request
-                    .bucket(variables.get("SNAPSHOT_BUCKET"))
-                    .key(key)
-                    .metadata(Map.of(ObjectMetadata.CLUSTER_ID, clusterId)),
-            Path.of(snapshot));
+    Buckets.put(variables, key, Path.of(snapshot), vault.clusterId());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("blind"));
     TestCommandLine cli = TestCommandLine.onTerminal(variables);
     Result run =
@@ -583,7 +565,7 @@ final class RevertIT {
         .contains("It was chosen by date")
         .doesNotContain("stays in its history");
     revert(run, 0);
-    assertThat(get("held")).isEqualTo("new");
+    assertThat(vault.getSecret("held")).isEqualTo("new");
   }
 
   @Test
@@ -675,15 +657,15 @@ final class RevertIT {
     List<String> names = Stream.of("a", "b", "c", "it's%20$HOME").map(prefix::concat).toList();
     List<String> all =
         Stream.concat(names.stream(), Stream.of(prefix + "deleted", prefix + "raced")).toList();
-    all.forEach(name -> put(name, "old"));
+    all.forEach(name -> vault.putSecret(name, "old"));
     String from = vault.snapshot();
-    all.forEach(name -> put(name, "new"));
+    all.forEach(name -> vault.putSecret(name, "new"));
     vault.delete("secret/data/" + prefix + "deleted");
     String option = file.equals("no-backup") ? "--no-backup" : "--all";
     variables.put("XDG_STATE_HOME", file.equals("unwritable") ? snapshot : "");
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.beforeWrite(
-          "secret/data/" + prefix + "raced", () -> put(prefix + "raced", "colleague"));
+          "secret/data/" + prefix + "raced", () -> vault.putSecret(prefix + "raced", "colleague"));
       variables.put("VAULT_ADDR", connection.address().toString());
       TestCommandLine cli = new TestCommandLine(variables);
 
@@ -694,12 +676,12 @@ final class RevertIT {
               .assertExitCode(3)
               .output();
 
-      assertThat(names).map(RevertIT::get).containsOnly("old");
+      assertThat(names).map(vault::getSecret).containsOnly("old");
       assertThat(PastedVaultCommands.in(run)).hasSize(file.equals("saved") ? 3 : 4);
       PastedVaultCommands.run(file.equals("saved") ? instructions() : run, variables);
     }
-    assertThat(names).map(RevertIT::get).containsOnly("new");
-    assertThat(get(prefix + "raced")).isEqualTo("colleague");
+    assertThat(names).map(vault::getSecret).containsOnly("new");
+    assertThat(vault.getSecret(prefix + "raced")).isEqualTo("colleague");
   }
 
   @Test
@@ -773,7 +755,7 @@ final class RevertIT {
   @Test
   void undoOfMetadataRevivesNoExpiredVersion() {
     vault.write("secret/metadata/expiring", "{'delete_version_after':'4s'}");
-    put("expiring", "old");
+    vault.putSecret("expiring", "old");
     String from = vault.snapshot();
     Instant expired = Instant.now().plusSeconds(5);
     vault.write("secret/metadata/expiring", "{'custom_metadata':{'owner':'wrong'}}");
@@ -860,10 +842,10 @@ final class RevertIT {
   @Test
   void valuesWithoutARollbackAreNamed() {
     List<String> names = List.of("manual/expiring", "manual/space%20", "manual/unconfirmed");
-    names.forEach(name -> put(name, "old"));
+    names.forEach(name -> vault.putSecret(name, "old"));
     String from = vault.snapshot();
     vault.write("secret/metadata/manual/expiring", "{'delete_version_after':'24h'}");
-    names.forEach(name -> put(name, "new"));
+    names.forEach(name -> vault.putSecret(name, "new"));
     vault.write("secret/metadata/manual/expiring", "{'delete_version_after':'0s'}");
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.failOnce(path -> path.endsWith("unconfirmed"), FaultyConnection.Fault.UNAVAILABLE);
@@ -999,9 +981,9 @@ final class RevertIT {
   @Tag("openbao-only")
   void earliestRollbackRevertsTwoRuns() throws Exception {
     vault.write("secret/metadata/twice", "{'max_versions':3}");
-    put("twice", "older");
-    String[] snapshots = vault.around(() -> put("twice", "old"));
-    put("twice", "new");
+    vault.putSecret("twice", "older");
+    String[] snapshots = vault.around(() -> vault.putSecret("twice", "old"));
+    vault.putSecret("twice", "new");
     vault
         .recover(new TestCommandLine(variables), snapshots[0], "secret/twice", "--overwrite")
         .assertExitCode(0);
@@ -1010,7 +992,7 @@ final class RevertIT {
 
     PastedVaultCommands.run(earliest, variables);
 
-    assertThat(get("twice")).isEqualTo("new");
+    assertThat(vault.getSecret("twice")).isEqualTo("new");
     assertThat(earliest)
         .containsSubsequence("only the earliest run's rollback", "vault kv rollback");
   }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
@@ -53,29 +53,30 @@ final class ColleaguesIT {
     vault = new OperatedCluster(1);
     variables = new HashMap<>(Buckets.newBucket("prod"));
     vault.enable("secret", "kv2");
-    FOLDERS.forEach(
-        folder -> Stream.of("/db", "/other").forEach(name -> put(folder + name, "right")));
-    put("deleted/purged", "right");
+    FOLDERS.forEach(folder ->
+        Stream.of("/db", "/other").forEach(name -> vault.putSecret(folder + name, "right")));
+    vault.putSecret("deleted/purged", "right");
     Stream.of("fields/once", "app/db")
         .forEach(name ->
             vault.write("secret/data/" + name, "{'data':{'username':'web','password':'old'}}"));
     nextSecond();
     backUp();
     nextSecond();
-    Stream.of("keep", "revert", "saved").forEach(folder -> put(folder + "/other", "earlier"));
-    put("both/db", "earlier");
+    Stream.of("keep", "revert", "saved")
+        .forEach(folder -> vault.putSecret(folder + "/other", "earlier"));
+    vault.putSecret("both/db", "earlier");
     start = nextSecond();
-    FOLDERS.forEach(folder -> put(folder + "/db", "wrong"));
+    FOLDERS.forEach(folder -> vault.putSecret(folder + "/db", "wrong"));
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
     Stream.of("overrun/other", "twice/other", "deleted/other", "deleted/purged")
-        .forEach(name -> put(name, "later"));
+        .forEach(name -> vault.putSecret(name, "later"));
     vault.write("secret/data/app/db", "{'data':{'password':'rotated'}}");
     nextSecond();
     nextBackup = backUp();
-    put("twice/other", "latest");
+    vault.putSecret("twice/other", "latest");
     vault.delete("secret/data/deleted/other", "secret/metadata/deleted/purged");
     variables.putAll(LocalAws.shared().environment());
     variables.putAll(vault.variables());
@@ -92,31 +93,12 @@ final class ColleaguesIT {
     String key =
         new SnapshotName("prod", Instant.now().truncatedTo(ChronoUnit.SECONDS), Optional.empty())
             .key();
-    Map<String, String> metadata =
-        Map.of(
-            ObjectMetadata.CLUSTER_ID,
-            vault.admin().get("sys/health").body().get("cluster_id").getAsString());
-    LocalAws.shared()
-        .s3()
-        .putObject(
-            request -> request.bucket(variables.get("SNAPSHOT_BUCKET")).key(key).metadata(metadata),
-            Path.of(vault.snapshot()));
+    Buckets.put(variables, key, Path.of(vault.snapshot()), vault.clusterId());
     return key;
   }
 
-  private static void put(String secret, String value) {
-    vault.write("secret/data/" + secret, "{'data':{'value':'%s'}}", value);
-  }
-
   private static List<String> valuesIn(String folder) {
-    return Stream.of("/db", "/other")
-        .map(name ->
-            vault
-                .read("secret/data/" + folder + name)
-                .getAsJsonObject("data")
-                .get("value")
-                .getAsString())
-        .toList();
+    return Stream.of("/db", "/other").map(name -> vault.getSecret(folder + name)).toList();
   }
 
   private static Result script(String command) {
@@ -175,7 +157,7 @@ final class ColleaguesIT {
 
     assertThat(vault.read("secret/data/app/db").get("data"))
         .as(screen)
-        .isEqualTo(OperatedCluster.json("{'username':'web','password':'rotated'}"));
+        .isEqualTo(json("{'username':'web','password':'rotated'}"));
   }
 
   @Test

@@ -46,11 +46,7 @@ final class RoutineWorkIT {
       ldap = LdapServer.start();
     }
     database = PostgresServer.start();
-    vault =
-        new OperatedCluster(
-            LocalCluster.builder()
-                .configure(node -> node.addProperty("raw_storage_endpoint", true))
-                .start());
+    vault = new OperatedCluster(LocalCluster.builder().withRawStorage().start());
     vault.write(POLICY, "{'policy':'# app'}");
     work = new RoutineWork(vault);
     List<Runnable> steps = new ArrayList<>(work.prepare(database));

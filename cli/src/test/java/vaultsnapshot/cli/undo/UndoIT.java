@@ -43,19 +43,11 @@ final class UndoIT {
     userpass = vault.enable("auth/userpass", "userpass");
   }
 
-  private static void secret(String name, String value) {
-    vault.write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
-  }
-
-  private static String valueOf(String name) {
-    return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
-  }
-
   /** Changes these secrets from "old" to "new", between two snapshots. */
   private static Incident change(List<String> names) {
-    names.forEach(name -> secret(name, "old"));
+    names.forEach(name -> vault.putSecret(name, "old"));
     String from = vault.snapshot();
-    names.forEach(name -> secret(name, "new"));
+    names.forEach(name -> vault.putSecret(name, "new"));
     return new Incident(from, vault.snapshot());
   }
 
@@ -80,7 +72,7 @@ final class UndoIT {
             lines.toString());
 
     assertThat(result.assertExitCode(0).output()).doesNotContain("Pausing");
-    assertThat(names).map(UndoIT::valueOf).containsExactly("old", "old", "new", "old", "new");
+    assertThat(names).map(vault::getSecret).containsExactly("old", "old", "new", "old", "new");
   }
 
   @Test
@@ -94,7 +86,7 @@ final class UndoIT {
                 .assertExitCode(2)
                 .output())
         .contains("nothing has changed at secret/typo/kpet");
-    assertThat(valueOf("typo/kept")).isEqualTo("new");
+    assertThat(vault.getSecret("typo/kept")).isEqualTo("new");
   }
 
   @Test
@@ -109,7 +101,7 @@ final class UndoIT {
                 .assertExitCode(2)
                 .output())
         .contains("--confirm");
-    assertThat(valueOf("unconfirmed")).isEqualTo("new");
+    assertThat(vault.getSecret("unconfirmed")).isEqualTo("new");
   }
 
   @Test
@@ -132,14 +124,14 @@ final class UndoIT {
 
   @Test
   void authMethodsThatWereEnabledAgainStopEverything() {
-    secret("waits", "old");
+    vault.putSecret("waits", "old");
     for (String path : List.of("auth/one", "auth/two")) {
       vault.enable(path, "userpass");
       vault.write(path + "/users/old", PASSWORD);
     }
     vault.write("sys/quotas/rate-limit/one", "{'path':'auth/one/','rate':500}");
     String from = vault.snapshot();
-    secret("waits", "accident");
+    vault.putSecret("waits", "accident");
     for (String path : List.of("auth/one", "auth/two")) {
       vault.delete("sys/" + path);
       vault.enable(path, "userpass");
@@ -154,7 +146,7 @@ final class UndoIT {
             "Either command revokes its tokens (currently 1)",
             "vault auth disable one/",
             "vault auth move auth/two/ auth/two-replaced/");
-    assertThat(valueOf("waits")).isEqualTo("accident");
+    assertThat(vault.getSecret("waits")).isEqualTo("accident");
 
     vault.delete("sys/auth/one");
     vault.move("auth/two", "auth/two-replaced");

@@ -70,7 +70,7 @@ final class UndoOnThreeNodesIT {
 
   private static void fill() {
     vault.enable("secret", "kv2");
-    List.of("wrong", "deleted-before").forEach(name -> secret(name, "old"));
+    List.of("wrong", "deleted-before").forEach(name -> vault.putSecret(name, "old"));
     vault.delete("secret/data/deleted-before");
     vault.enable("busy", "kv1");
     vault.write("busy/plain", "{'value':'old'}");
@@ -95,7 +95,7 @@ final class UndoOnThreeNodesIT {
   }
 
   private static void haveAnIncident() {
-    List.of("wrong", "added").forEach(name -> secret(name, "accident"));
+    List.of("wrong", "added").forEach(name -> vault.putSecret(name, "accident"));
     vault.delete(
         "secret/metadata/deleted-before",
         "auth/approle/role/mailer",
@@ -178,13 +178,13 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void changedSecretGoesBackAndKeepsItsVersions() {
-    assertThat(valueOf("wrong")).isEqualTo("old");
+    assertThat(vault.getSecret("wrong")).isEqualTo("old");
     assertThat(vault.has("secret/data/wrong?version=2")).isTrue();
   }
 
   @Test
   void addedSecretStays() {
-    assertThat(valueOf("added")).isEqualTo("accident");
+    assertThat(vault.getSecret("added")).isEqualTo("accident");
   }
 
   @Test
@@ -276,14 +276,6 @@ final class UndoOnThreeNodesIT {
           .containsExactly(group);
       api.get("identity/group/id/" + external);
     }
-  }
-
-  private static void secret(String name, String value) {
-    vault.write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
-  }
-
-  private static String valueOf(String name) {
-    return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
   }
 
   private static String encrypt(String engine, String key) {

@@ -219,10 +219,8 @@ final class OlderSnapshotCheckTest {
     }
     assertThat(entries.remove("sys/policy/default")).isNotNull();
     more.accept(entries);
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    entries.forEach(
-        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
-    ArchiveBuilder archive = new ArchiveBuilder().state(state.toByteArray());
+
+    ArchiveBuilder archive = new ArchiveBuilder().state(SyntheticSnapshot.state(entries));
     byte[] sums = archive.text(ArchiveBuilder.SUMS).getBytes(UTF_8);
     return sealed(archive.sealed(seal.apply(sums, sealedSums)).build());
   }

@@ -1,7 +1,8 @@
 package vaultsnapshot.support.damage;
 
+import static vaultsnapshot.support.JsonText.json;
+
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -331,9 +332,5 @@ final class Victims {
 
   private static String id(BaoAnswer answer) {
     return answer.data().get("id").getAsString();
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 }

@@ -1,9 +1,10 @@
 package vaultsnapshot.support.everything;
 
+import static vaultsnapshot.support.JsonText.json;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -166,11 +167,6 @@ final class ClusterData {
   /** Returns all checks with what this cluster answers now. */
   List<Check> checks() {
     return checks.stream().map(Supplier::get).toList();
-  }
-
-  /** Reads JSON whose strings can stand in single quotes and contain line breaks. */
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 
   /**

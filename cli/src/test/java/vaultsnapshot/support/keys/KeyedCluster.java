@@ -21,7 +21,6 @@ import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.aws.LocalAws;
-import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.ClusterKeys;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -168,16 +167,12 @@ public final class KeyedCluster implements AutoCloseable {
         product == Product.VAULT ? "sys/rekey-recovery-key" : "sys/rotate/recovery";
     String path = unseal == Unseal.AUTO ? recoveryKeys : unsealKeys;
     JsonObject status =
-        content(admin.put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)));
+        admin.put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)).content();
     String nonce = status.get("nonce").getAsString();
     for (String share : shares) {
-      status = content(admin.put(path + "/update", Json.of("key", share, "nonce", nonce)));
+      status = admin.put(path + "/update", Json.of("key", share, "nonce", nonce)).content();
     }
     return Json.texts(status, "keys_base64");
-  }
-
-  private static JsonObject content(BaoAnswer response) {
-    return Json.object(response.body(), "data").orElse(response.body());
   }
 
   public void restart() {

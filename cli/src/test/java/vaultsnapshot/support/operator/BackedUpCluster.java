@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -98,18 +97,9 @@ public final class BackedUpCluster implements AutoCloseable {
    */
   public void backUpUntil(int hours) {
     Path file = Path.of(vault.snapshot());
-    Map<String, String> metadata =
-        Map.of(
-            ObjectMetadata.CLUSTER_ID,
-            vault.admin().get("sys/health").body().get("cluster_id").getAsString());
+    String clusterId = vault.clusterId();
     for (; hoursAgo >= hours; hoursAgo--) {
-      String key = key(hoursAgo);
-      LocalAws.shared()
-          .s3()
-          .putObject(
-              request ->
-                  request.bucket(variables.get("SNAPSHOT_BUCKET")).key(key).metadata(metadata),
-              file);
+      Buckets.put(variables, key(hoursAgo), file, clusterId);
     }
   }
 
@@ -168,11 +158,11 @@ public final class BackedUpCluster implements AutoCloseable {
   }
 
   public void put(String secret, String value) {
-    vault.write("secret/data/" + secret, "{'data':{'value':'%s'}}", value);
+    vault.putSecret(secret, value);
   }
 
   public String get(String secret) {
-    return vault.read("secret/data/" + secret).getAsJsonObject("data").get("value").getAsString();
+    return vault.getSecret(secret);
   }
 
   @Override

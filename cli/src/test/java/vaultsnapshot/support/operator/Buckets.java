@@ -2,6 +2,7 @@ package vaultsnapshot.support.operator;
 
 import java.nio.file.Path;
 import java.util.Map;
+import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Buckets with snapshots, described by the variables that select them. */
@@ -11,6 +12,15 @@ public final class Buckets {
   public static Map<String, String> newBucket(String cluster) {
     String bucket = LocalAws.shared().newBucket("recover");
     return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);
+  }
+
+  /** Stores a snapshot as the function does, with the ID of its cluster. */
+  public static void put(Map<String, String> bucket, String key, Path file, String clusterId) {
+    Map<String, String> metadata = Map.of(ObjectMetadata.CLUSTER_ID, clusterId);
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            put -> put.bucket(bucket.get("SNAPSHOT_BUCKET")).key(key).metadata(metadata), file);
   }
 
   public static void put(Map<String, String> bucket, String key, Path file) {

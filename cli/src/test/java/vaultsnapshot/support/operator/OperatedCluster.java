@@ -1,9 +1,9 @@
 package vaultsnapshot.support.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,12 +72,6 @@ public final class OperatedCluster implements AutoCloseable {
     return folder.resolve(name);
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // Without values, the text is no format.
-  public static JsonObject json(String text, Object... values) {
-    return JsonParser.parseString(values.length == 0 ? text : text.formatted(values))
-        .getAsJsonObject();
-  }
-
   /** Returns the answer's data, if it has any. */
   public JsonObject write(String path, String body, Object... values) {
     return Json.objectOrEmpty(admin().post(path, json(body, values)).body(), "data");
@@ -89,6 +83,20 @@ public final class OperatedCluster implements AutoCloseable {
 
   public String read(String path, String field) {
     return read(path).get(field).getAsString();
+  }
+
+  /** Writes a secret with the one field {@code value} to the KV v2 engine at {@code secret/}. */
+  public void putSecret(String name, String value) {
+    write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
+  }
+
+  /** Returns what {@link #putSecret} has written. */
+  public String getSecret(String name) {
+    return read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
+  }
+
+  public String clusterId() {
+    return admin().get("sys/health").body().get("cluster_id").getAsString();
   }
 
   public boolean has(String path) {

@@ -96,17 +96,15 @@ public final class CraftedSnapshot {
 
   /** Returns an archive whose checksums the original's seal has encrypted. */
   public byte[] archive() throws IOException {
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    records.forEach(
-        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
-    meta.addProperty("Size", state.size());
+    byte[] state = SyntheticSnapshot.state(records);
+    meta.addProperty("Size", state.length);
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     ArchiveWriter.write(
         archive,
         Instant.now(),
         meta.toString(),
-        state.size(),
-        state::writeTo,
+        state.length,
+        content -> content.write(state),
         original.sealKeys()::encrypt);
     return archive.toByteArray();
   }

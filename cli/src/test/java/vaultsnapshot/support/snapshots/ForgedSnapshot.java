@@ -1,9 +1,6 @@
 package vaultsnapshot.support.snapshots;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.gson.JsonObject;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -38,13 +35,16 @@ public final class ForgedSnapshot {
   }
 
   public Path writeTo(Path file) throws IOException {
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    records.forEach(
-        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
-    meta.addProperty("Size", state.size());
+    byte[] state = SyntheticSnapshot.state(records);
+    meta.addProperty("Size", state.length);
     try (OutputStream out = Files.newOutputStream(file)) {
       ArchiveWriter.write(
-          out, Instant.now(), meta.toString(), state.size(), state::writeTo, _ -> sealedSums);
+          out,
+          Instant.now(),
+          meta.toString(),
+          state.length,
+          content -> content.write(state),
+          _ -> sealedSums);
     }
     return file;
   }

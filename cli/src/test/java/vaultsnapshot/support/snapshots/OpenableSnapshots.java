@@ -173,13 +173,7 @@ public final class OpenableSnapshots {
       sealedSums = reader.archive().readSealedSums();
     }
     change.accept(entries);
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    for (var entry : entries.entrySet()) {
-      state.writeBytes(
-          SyntheticSnapshot.entry(
-              entry.getKey().getBytes(StandardCharsets.UTF_8), entry.getValue()));
-    }
-    ArchiveBuilder archive = new ArchiveBuilder().state(state.toByteArray());
+    ArchiveBuilder archive = new ArchiveBuilder().state(SyntheticSnapshot.state(entries));
     byte[] sums = archive.text(ArchiveBuilder.SUMS).getBytes(StandardCharsets.UTF_8);
     return archive.sealed(sealAgain ? seal(sums) : sealedSums).build();
   }

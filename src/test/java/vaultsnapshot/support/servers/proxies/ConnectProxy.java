@@ -73,7 +73,7 @@ public final class ConnectProxy implements AutoCloseable {
     }
   }
 
-  private static String readHeaders(InputStream in) throws IOException {
+  static String readHeaders(InputStream in) throws IOException {
     StringBuilder text = new StringBuilder();
     while (text.indexOf("\r\n\r\n") < 0) {
       int next = in.read();

@@ -94,7 +94,7 @@ public final class TlsBreaker implements AutoCloseable {
       InputStream in = client.getInputStream();
       OutputStream out = upstream.getOutputStream();
       while (true) {
-        String head = readHead(in);
+        String head = ConnectProxy.readHeaders(in);
         Fault fault = next.get();
         boolean isHit =
             fault != null && head.startsWith(fault.request()) && next.compareAndSet(fault, null);
@@ -140,18 +140,6 @@ public final class TlsBreaker implements AutoCloseable {
       raw.getOutputStream().write(BAD_RECORD);
     }
     raw.close();
-  }
-
-  private static String readHead(InputStream in) throws IOException {
-    StringBuilder head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n") < 0) {
-      int character = in.read();
-      if (character < 0) {
-        throw new EOFException();
-      }
-      head.append((char) character);
-    }
-    return head.toString();
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
+import vaultsnapshot.core.text.Json;
 
 /**
  * A response from OpenBao.
@@ -20,6 +21,11 @@ public record BaoAnswer(int status, JsonObject body) {
   /** Returns the body's {@code data}. */
   public JsonObject data() {
     return body.getAsJsonObject("data");
+  }
+
+  /** Returns the body's {@code data}, or the whole body if it has none, as under {@code sys/}. */
+  public JsonObject content() {
+    return Json.object(body, "data").orElse(body);
   }
 
   /** Returns the body's {@code auth}, which a login returns. */

@@ -50,6 +50,11 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /** Enables {@code sys/raw}, through which a test can read and damage storage. */
+  public ClusterBuilder withRawStorage() {
+    return configure(node -> node.addProperty("raw_storage_endpoint", true));
+  }
+
   /** Changes each node's configuration. */
   public ClusterBuilder configure(Consumer<JsonObject> change) {
     changes = changes.andThen(change);

@@ -1,9 +1,8 @@
 package vaultsnapshot.support.servers.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,9 +65,5 @@ public final class SampleData {
                 .get("issuing_ca")
                 .getAsString())
         .isEqualTo(issuer);
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
   }
 }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -152,17 +153,17 @@ final class AccessIT {
       JsonPlan plan = JsonPlan.of(result, 0);
       assertThat(plan.flagged("access")).containsExactly(path);
       assertThat(plan.change(path).get("attachments"))
-          .isEqualTo(OperatedCluster.json("{'counts':{'entity':1,'group':1,'role':1,'user':2}}"));
+          .isEqualTo(json("{'counts':{'entity':1,'group':1,'role':1,'user':2}}"));
     }
 
     vault.write(
         "sys/policies/acl/policies",
         "{'policy':'path \"sys/policies/*\" { capabilities = [\"create\",\"read\",\"update\"] }'}");
-    String token = vault.admin().createToken(OperatedCluster.json("{'policies':['policies']}"));
+    String token = vault.admin().createToken(json("{'policies':['policies']}"));
     JsonPlan limited =
         changingAccess(vault.recover(vault.withToken(token), from, path, "--json"), path);
     assertThat(limited.change(path).get("attachments"))
-        .isEqualTo(OperatedCluster.json("{'counts':{},'gap':'permission-denied'}"));
+        .isEqualTo(json("{'counts':{},'gap':'permission-denied'}"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -326,7 +327,7 @@ final class AdministratorIT {
   @ParameterizedTest
   @CsvSource({"{num_uses:30},use limit", "{type:batch},batch token"})
   void restoreRefusesATokenThatCannotFinish(String settings, String reason) {
-    useNewToken(OperatedCluster.json(settings));
+    useNewToken(json(settings));
     for (String option : List.of("--dry-run", "--confirm=127.0.0.1")) {
       assertThat(
               vault

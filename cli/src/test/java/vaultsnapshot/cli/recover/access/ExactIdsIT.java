@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
@@ -584,7 +585,7 @@ final class ExactIdsIT {
             .admin()
             .withToken(token)
             .createToken(
-                OperatedCluster.json(
+                json(
                     "{'no_parent':true,'no_default_policy':true,'policies':['admin'],'ttl':'1h'}"));
     vault
         .recover(

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -204,9 +205,5 @@ final class ChangedAfterPlanIT {
                 Stream.of("recover", "--snapshot", snapshot, "--confirm", "127.0.0.1"),
                 Stream.of(arguments))
             .toArray(String[]::new));
-  }
-
-  private static JsonObject json(String text) {
-    return Json.object(text.replace('\'', '"')).orElseThrow();
   }
 }

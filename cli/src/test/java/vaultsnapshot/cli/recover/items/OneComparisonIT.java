@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonElement;
 import java.io.IOException;
@@ -135,14 +136,11 @@ final class OneComparisonIT {
               "the engine",
               Duration.ofMinutes(1),
               () ->
-                  api.call(
-                          "POST",
-                          secrets + "probe",
-                          Optional.of(OperatedCluster.json("{'data':{}}")))
+                  api.call("POST", secrets + "probe", Optional.of(json("{'data':{}}")))
                       .isSuccess());
           for (int i = 99; i > 89; i--) {
             if (api.statusOf(secrets + i).equals(Optional.of(404))) {
-              api.post(secrets + i, OperatedCluster.json("{'data':{'value':'of the app'}}"));
+              api.post(secrets + i, json("{'data':{'value':'of the app'}}"));
               written.add(i);
             }
           }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -57,10 +58,7 @@ final class RecoverEnginesIT {
 
   @BeforeAll
   static void start() {
-    openBao =
-        LocalCluster.builder()
-            .configure(node -> node.addProperty("raw_storage_endpoint", true))
-            .start();
+    openBao = LocalCluster.builder().withRawStorage().start();
     api = openBao.admin();
   }
 
@@ -560,8 +558,8 @@ final class RecoverEnginesIT {
       api.post(
           "pki/root/generate/internal",
           json(
-              "{'common_name': '%s', 'issuer_name': '%s', 'ttl': '87600h', 'key_type': 'ec'}"
-                  .formatted(name, name)));
+              "{'common_name': '%s', 'issuer_name': '%s', 'ttl': '87600h', 'key_type': 'ec'}",
+              name, name));
     }
     api.post(
         "pki/issuer/new",
@@ -928,7 +926,7 @@ final class RecoverEnginesIT {
     large.add("data", data);
     assertThat(api.call("POST", "unsalted/data/large", Optional.of(large)).isSuccess()).isFalse();
     for (String name : List.of("a", "b")) {
-      api.post("unsalted/data/" + name, json("{'data': {'name': '%s'}}".formatted(name)));
+      api.post("unsalted/data/" + name, json("{'data': {'name': '%s'}}", name));
     }
     String file = snapshot("unsalted");
     for (String name : List.of("a", "b")) {
@@ -939,7 +937,7 @@ final class RecoverEnginesIT {
     for (String name : List.of("a", "b")) {
       assertThat(api.get("unsalted/data/" + name).data().getAsJsonObject("data"))
           .as(cli.out() + cli.err())
-          .isEqualTo(json("{'name': '%s'}".formatted(name)));
+          .isEqualTo(json("{'name': '%s'}", name));
     }
   }
 
@@ -1002,9 +1000,5 @@ final class RecoverEnginesIT {
 
   private static Map<String, String> variables() {
     return openBao.variables();
-  }
-
-  private static JsonObject json(String text) {
-    return Json.object(text.replace('\'', '"')).orElseThrow();
   }
 }

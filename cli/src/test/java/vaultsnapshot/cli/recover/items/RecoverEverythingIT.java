@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.util.HashMap;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -26,7 +25,6 @@ import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.backends.PostgresServer;
-import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
@@ -151,18 +149,14 @@ final class RecoverEverythingIT {
             ? "sys/rekey/"
             : "sys/rotate/root/";
     JsonObject answer =
-        content(admin.post(path + "init", json("{'secret_shares': 1, 'secret_threshold': 1}")));
+        admin.post(path + "init", json("{'secret_shares': 1, 'secret_threshold': 1}")).content();
     for (String key : cluster.keys().quorum()) {
       answer =
-          content(
-              admin.post(
-                  path + "update", json("{'key': '%s', 'nonce': %s}", key, answer.get("nonce"))));
+          admin
+              .post(path + "update", json("{'key': '%s', 'nonce': %s}", key, answer.get("nonce")))
+              .content();
     }
     return List.of(answer.get("keys_base64").getAsString());
-  }
-
-  private static JsonObject content(BaoAnswer answer) {
-    return Json.object(answer.body(), "data").orElse(answer.body());
   }
 
   /** The address is that of a standby, unless the leader has changed. */

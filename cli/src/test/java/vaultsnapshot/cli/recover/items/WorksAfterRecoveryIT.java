@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -28,11 +29,7 @@ final class WorksAfterRecoveryIT {
 
   @BeforeAll
   static void start() {
-    vault =
-        new OperatedCluster(
-            LocalCluster.builder()
-                .configure(node -> node.addProperty("raw_storage_endpoint", true))
-                .start());
+    vault = new OperatedCluster(LocalCluster.builder().withRawStorage().start());
   }
 
   /** A cancelled 'kv metadata delete' has deleted the versions' data, but not yet the metadata. */
@@ -197,9 +194,9 @@ final class WorksAfterRecoveryIT {
     vault.write(mount + "/users/bob", "{'password':'right'}");
     String raw = "sys/raw/auth/" + vault.read("sys/" + mount, "uuid") + "/user/bob";
     JsonObject user =
-        OperatedCluster.json(
+        json(
             "{'Password':'','Policies':['dev','ops'],'TTL':600000000000,'MaxTTL':0,'BoundCIDRs':null}");
-    user.add("PasswordHash", OperatedCluster.json(vault.read(raw, "value")).get("PasswordHash"));
+    user.add("PasswordHash", json(vault.read(raw, "value")).get("PasswordHash"));
     vault.admin().post(raw, Json.of("value", user.toString()));
     String[] incident =
         vault.around(() -> vault.write(mount + "/users/bob", "{'%s':'dev,admin'}", field));

@@ -2,7 +2,7 @@ package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;

@@ -37,11 +37,7 @@ final class CommonIncidentsIT {
 
   @BeforeAll
   static void takeASnapshot() throws InterruptedException {
-    vault =
-        new OperatedCluster(
-            LocalCluster.builder()
-                .configure(node -> node.addProperty("raw_storage_endpoint", true))
-                .start());
+    vault = new OperatedCluster(LocalCluster.builder().withRawStorage().start());
     vault.enable("broken", "kv2");
     vault.write("broken/data/db", "{'data':{'password':'right'}}");
     vault.enable("kv", "kv2");

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.recover.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.operator.OperatedCluster.json;
+import static vaultsnapshot.support.JsonText.json;
 
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.paths;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -180,7 +181,7 @@ final class OddNamesIT {
                 + URLEncoder.encode(name, StandardCharsets.UTF_8)
                     .replace("+", "%20")
                     .replace("%2F", "/");
-        if (vault.admin().call("POST", path, Optional.of(OperatedCluster.json(body))).isSuccess()) {
+        if (vault.admin().call("POST", path, Optional.of(json(body))).isSuccess()) {
           paths.add(path);
         }
       }

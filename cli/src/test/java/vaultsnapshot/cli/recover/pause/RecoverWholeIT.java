@@ -1,9 +1,9 @@
 package vaultsnapshot.cli.recover.pause;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -464,9 +464,7 @@ final class RecoverWholeIT {
         "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"list\", \"sudo\"] }");
     api.post("sys/policies/acl/no-delete", policy);
     JsonObject token =
-        api.post(
-                "auth/token/create",
-                json("{'policies': ['no-delete'], 'ttl': '%s'}".formatted(life)))
+        api.post("auth/token/create", json("{'policies': ['no-delete'], 'ttl': '%s'}", life))
             .auth();
     cli =
         new TestCommandLine(
@@ -582,9 +580,5 @@ final class RecoverWholeIT {
 
   private static Map<String, String> variables(Map<String, String> others) {
     return cluster.variables(others);
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -172,7 +173,7 @@ final class ReleasedPlansIT {
         strings = {"'removed':['guest'],'added':['harmless']", "'edit':'remove','sensitive':true"})
     void olderPlanIsRefusedIfItMisstatesRadiusPolicies(String claim) throws IOException {
       JsonObject plan = read("access/undo-0.14");
-      JsonObject field = OperatedCluster.json("{'name':'unregistered_user_policies',%s}", claim);
+      JsonObject field = json("{'name':'unregistered_user_policies',%s}", claim);
       new JsonPlan(plan).change("auth/radius/config").getAsJsonArray("fields").set(0, field);
 
       assertThat(dryRun(plan, 3).codes("auth/radius/config")).contains(Problem.CHANGED_SINCE_SAVED);

@@ -6,11 +6,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,9 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
-import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -95,12 +91,9 @@ final class SnapshotRewriterIT {
   }
 
   private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
-    List<byte[]> keys = new ArrayList<>();
-    for (String key : unsealKeys) {
-      keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
-    }
+    byte[] key = OpenableSnapshots.combine(unsealKeys.toArray(String[]::new));
     return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
-        .unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)));
+        .unseal(SealKeyUnwrapper.of(key));
   }
 
   private static String encode(String path) {

@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -72,9 +72,5 @@ final class FieldsTest {
             FieldChange.of("policies", false).withMembers(List.of("a"), List.of("c")),
             FieldChange.of("password", true),
             FieldChange.of("pin", false));
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 }
