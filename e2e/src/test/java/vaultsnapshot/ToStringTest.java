@@ -44,6 +44,7 @@ import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -235,9 +236,7 @@ final class ToStringTest {
       return null;
     }
     if (JsonElement.class.isAssignableFrom(type)) {
-      JsonObject json = new JsonObject();
-      json.addProperty("secret", CANARY);
-      return json;
+      return Json.of("secret", CANARY);
     }
     return Optional.ofNullable(SAMPLES.get(type))
         .orElseThrow(() -> new AssertionError("Add a sample for " + type));

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ final class CheckIT {
 
   private static PreparedCluster cluster;
   private static FunctionSetup deployment;
-  private static RunningFunction function;
+  @AutoClose private static RunningFunction function;
 
   @BeforeAll
   static void start() {
@@ -38,11 +38,6 @@ final class CheckIT {
     deployment = FunctionSetup.create(cluster.secret());
     function = deployment.start();
     cluster.setup().enableAuth("approle", "reduced");
-  }
-
-  @AfterAll
-  static void stop() {
-    function.close();
   }
 
   @Test

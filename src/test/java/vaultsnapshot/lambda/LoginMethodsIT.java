@@ -139,9 +139,7 @@ final class LoginMethodsIT {
   @Test
   void givenTokenIsNotRevoked() {
     BaoApi admin = cluster.openBao().admin();
-    JsonObject policies = new JsonObject();
-    policies.add("policies", new Gson().toJsonTree(PreparedCluster.POLICIES));
-    policies.addProperty("period", "768h");
+    JsonObject policies = Json.of("policies", PreparedCluster.POLICIES, "period", "768h");
     String token = admin.createToken(policies);
     deployment.putSecret(cluster.secret(Map.of("token", token)).toString());
     JsonObject receipt = function.answer(Events.labelled("token"));

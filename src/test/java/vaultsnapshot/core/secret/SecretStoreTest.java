@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.support.Explained.PERMANENT;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.net.URI;
@@ -29,6 +28,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
 
 final class SecretStoreTest {
   private static final Login PASSWORD =
@@ -82,9 +82,7 @@ final class SecretStoreTest {
   }
 
   private static String secretString(String secret) {
-    JsonObject answer = new JsonObject();
-    answer.addProperty("SecretString", secret);
-    return answer.toString();
+    return Json.of("SecretString", secret).toString();
   }
 
   @Test

@@ -51,16 +51,12 @@ public final class Events {
   }
 
   static String manual(JsonObject detail) {
-    JsonObject event = new JsonObject();
-    event.add("detail", detail);
-    return event.toString();
+    return Json.of("detail", detail).toString();
   }
 
   /** A manual backup with a label. */
   public static String labelled(String label) {
-    JsonObject detail = new JsonObject();
-    detail.addProperty("label", label);
-    return manual(detail);
+    return manual(Json.of("label", label));
   }
 
   /** The time as it is in a key. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.manual.InstallGuide;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.BaoSetup;
@@ -83,9 +84,7 @@ public final class PreparedCluster implements AutoCloseable {
 
   public void revokeTokens() {
     for (String accessor : tokens()) {
-      JsonObject body = new JsonObject();
-      body.addProperty("accessor", accessor);
-      openBao.admin().post("auth/token/revoke-accessor", body);
+      openBao.admin().post("auth/token/revoke-accessor", Json.of("accessor", accessor));
     }
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,18 +21,13 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 final class RecoverAndUndoIT {
   private static final Map<String, String> SECRET = Map.of("password", "correct horse");
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
 
   @TempDir private Path folder;
 
   @BeforeAll
   static void start() {
     cluster = LocalCluster.start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

@@ -205,9 +205,7 @@ final class RestoreIT {
   void everyNodeUsesRestoredPoliciesAfterThePrintedSteps() {
     BaoSetup setup = new BaoSetup(production.admin());
     setup.policy("reader", "path \"app/*\" { capabilities = [\"read\"] }");
-    JsonObject reader = new JsonObject();
-    reader.add("policies", new Gson().toJsonTree(List.of("reader")));
-    String token = production.admin().createToken(reader);
+    String token = production.admin().createToken("reader");
     assertThat(cli(production, "production").run("snapshot").exitCode()).isZero();
     setup.policy("reader", "path \"app/*\" { capabilities = [\"deny\"] }");
     checkEveryNode(token, "app/db", 403);

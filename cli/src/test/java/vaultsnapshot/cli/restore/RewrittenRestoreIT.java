@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -281,10 +282,7 @@ final class RewrittenRestoreIT {
     BaoAnswer answer = admin.put(path + "init", json("{'secret_shares':1,'secret_threshold':1}"));
     String nonce = answer.content().get("nonce").getAsString();
     for (String key : keys(cluster)) {
-      JsonObject body = new JsonObject();
-      body.addProperty("key", key);
-      body.addProperty("nonce", nonce);
-      answer = admin.put(path + "update", body);
+      answer = admin.put(path + "update", Json.of("key", key, "nonce", nonce));
     }
     return new ClusterKeys(
         cluster.keys().rootToken(),
@@ -318,8 +316,8 @@ final class RewrittenRestoreIT {
               address));
       admin.post("rabbitmq/config/lease", json("{'ttl':'1s','max_ttl':'1h'}"));
       admin.post("rabbitmq/roles/app", json("{'vhosts':'{}','tags':'management'}"));
-      JsonObject lease = new JsonObject();
-      lease.add("lease_id", admin.get("rabbitmq/creds/app").body().get("lease_id"));
+      JsonObject lease =
+          Json.of("lease_id", admin.get("rabbitmq/creds/app").body().get("lease_id"));
       Path taken = admin.snapshot(folder.resolve("running.snap"));
       lease.addProperty("increment", "1h");
       admin.put("sys/leases/renew", lease);

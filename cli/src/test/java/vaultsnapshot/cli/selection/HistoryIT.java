@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +69,7 @@ final class HistoryIT {
           "2027/01/01/vault-18392%d.snap",
           "bao_2019-01-01-183%d.snapshot");
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static BaoApi api;
   private static KvStore secrets;
 
@@ -88,11 +88,6 @@ final class HistoryIT {
     cluster = LocalCluster.start(1);
     api = cluster.admin();
     secrets = new BaoSetup(api).kv("secret");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @BeforeEach

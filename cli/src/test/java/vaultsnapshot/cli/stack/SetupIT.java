@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,7 @@ final class SetupIT {
   private static final String ROLE = "auth/approle/role/snapshot";
   private static final List<String> YES = List.of("y", "y");
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static BaoApi admin;
   private static SecretsManagerClient secrets;
 
@@ -71,11 +71,6 @@ final class SetupIT {
     // Its class points this JVM's SDK to LocalStack.
     new CommandRunner(Map.of()).run("--version");
     System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @BeforeEach

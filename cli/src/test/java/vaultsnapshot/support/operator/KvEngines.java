@@ -2,7 +2,7 @@ package vaultsnapshot.support.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
 public final class KvEngines {
@@ -10,12 +10,7 @@ public final class KvEngines {
 
   /** Enables a KV engine, and waits until it accepts requests. */
   public static void mount(BaoApi api, String path, String version) {
-    JsonObject options = new JsonObject();
-    options.addProperty("version", version);
-    JsonObject body = new JsonObject();
-    body.addProperty("type", "kv");
-    body.add("options", options);
-    api.post("sys/mounts/" + path, body);
+    api.post("sys/mounts/" + path, Json.of("type", "kv", "options", Json.of("version", version)));
     if (version.equals("2")) {
       api.awaitStatus(path + "/config", 200);
     }

@@ -30,6 +30,7 @@ import okio.Buffer;
 import okio.BufferedSink;
 import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
 import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -60,10 +61,8 @@ final class BackupBench {
    */
   static List<Candidate> measure(int megabytes, List<Path> otherVersions)
       throws IOException, InterruptedException {
-    JsonObject secret = new JsonObject();
-    secret.addProperty("role_id", "bench");
-    secret.addProperty("secret_id", "bench");
-    secret.addProperty("ca_cert", SharedCertificates.CA.pem());
+    JsonObject secret =
+        Json.of("role_id", "bench", "secret_id", "bench", "ca_cert", SharedCertificates.CA.pem());
     try (WorkFolder folder = WorkFolder.temporary("bench");
         FakeBucket s3 = startAws(secret);
         FakeVault vault = FakeVault.startLeader()) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -53,11 +54,7 @@ public final class RecoverBench {
       }
       IntStream.range(0, count)
           .parallel()
-          .forEach(i -> {
-            JsonObject version = new JsonObject();
-            version.add("data", secret("password " + i));
-            api.post("secret/data/app/" + i, version);
-          });
+          .forEach(i -> api.post("secret/data/app/" + i, Json.of("data", secret("password " + i))));
       Path snapshot = api.snapshot(folder.resolve("bench.snap"));
 
       Map<String, String> environment = openBao.variables();
@@ -94,8 +91,6 @@ public final class RecoverBench {
   }
 
   private static JsonObject secret(String password) {
-    JsonObject secret = new JsonObject();
-    secret.addProperty("password", password);
-    return secret;
+    return Json.of("password", password);
   }
 }

@@ -9,6 +9,7 @@ import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import vaultsnapshot.core.text.Json;
 
 /** Issues JSON web tokens, like an identity provider. */
 public final class LocalIssuer {
@@ -39,9 +40,7 @@ public final class LocalIssuer {
 
   /** Returns a signed token. */
   public String token(String subject, Duration validity) {
-    JsonObject header = new JsonObject();
-    header.addProperty("alg", "RS256");
-    header.addProperty("typ", "JWT");
+    JsonObject header = Json.of("alg", "RS256", "typ", "JWT");
     JsonObject claims = new JsonObject();
     claims.addProperty("sub", subject);
     claims.addProperty("aud", AUDIENCE);

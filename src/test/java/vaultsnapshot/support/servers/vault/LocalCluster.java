@@ -278,9 +278,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Removes a node from the Raft cluster. Its process continues. */
   public void removePeer(LocalNode node) {
-    JsonObject body = new JsonObject();
-    body.addProperty("server_id", node.id());
-    admin().post("sys/storage/raft/remove-peer", body);
+    admin().post("sys/storage/raft/remove-peer", Json.of("server_id", node.id()));
   }
 
   @Override
@@ -313,8 +311,7 @@ public final class LocalCluster implements AutoCloseable {
         "Cluster: autopilot's settings",
         LEADER_LIMIT,
         () -> {
-          JsonObject settings = new JsonObject();
-          settings.addProperty("server_stabilization_time", "1s");
+          JsonObject settings = Json.of("server_stabilization_time", "1s");
           try {
             return admin
                 .call("POST", "sys/storage/raft/autopilot/configuration", Optional.of(settings))
@@ -328,9 +325,8 @@ public final class LocalCluster implements AutoCloseable {
 
   private void join(LocalNode node, LocalNode first) {
     node.start();
-    JsonObject body = new JsonObject();
-    body.addProperty("leader_api_addr", first.address().toString());
-    body.addProperty("leader_ca_cert", ca.pem());
+    JsonObject body =
+        Json.of("leader_api_addr", first.address().toString(), "leader_ca_cert", ca.pem());
     node.api().post("sys/storage/raft/join", body);
     node.unseal(keys);
     node.awaitUnsealed();

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import okhttp3.tls.HeldCertificate;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -181,9 +182,7 @@ public final class LocalNode {
   public void unseal(ClusterKeys keys) {
     seenAsLeader = Instant.MIN;
     for (String key : keys.quorum()) {
-      JsonObject body = new JsonObject();
-      body.addProperty("key", key);
-      api.post("sys/unseal", body);
+      api.post("sys/unseal", Json.of("key", key));
     }
   }
 

@@ -534,15 +534,14 @@ final class RecoverEnginesIT {
   }
 
   private static String encrypt(String engine, String key, String text) {
-    JsonObject body = new JsonObject();
-    body.addProperty(
-        "plaintext", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    JsonObject body =
+        Json.of(
+            "plaintext", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
     return api.post(engine + "/encrypt/" + key, body).data().get("ciphertext").getAsString();
   }
 
   private static String decrypt(String engine, String key, String ciphertext) {
-    JsonObject body = new JsonObject();
-    body.addProperty("ciphertext", ciphertext);
+    JsonObject body = Json.of("ciphertext", ciphertext);
     return new String(
         Base64.getDecoder()
             .decode(

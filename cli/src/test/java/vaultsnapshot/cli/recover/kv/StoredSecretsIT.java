@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -103,8 +104,7 @@ final class StoredSecretsIT {
         JsonParser.parseString("{\"max_versions\": 3, \"custom_metadata\": {\"owner\": \"ä\"}}")
             .getAsJsonObject();
     JsonObject data = randomData(random);
-    JsonObject versioned = new JsonObject();
-    versioned.add("data", data);
+    JsonObject versioned = Json.of("data", data);
     switch (random.nextInt(12)) {
       case 0 -> call("DELETE", "v1/" + name, new JsonObject());
       case 1 -> call("DELETE", mount + "/data/" + name, new JsonObject());

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -33,16 +33,11 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
  * a user's record with a capital is at a place where the server doesn't look.
  */
 final class OtherServerVersionIT {
-  private static OperatedCluster vault;
+  @AutoClose private static OperatedCluster vault;
 
   @BeforeAll
   static void start() {
     vault = new OperatedCluster(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
   }
 
   @Test

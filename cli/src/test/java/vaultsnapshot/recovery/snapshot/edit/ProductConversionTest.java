@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.products.MountEntry;
@@ -69,8 +70,7 @@ final class ProductConversionTest {
   }
 
   private void convert(String type, String path, String name, String json) throws IOException {
-    JsonObject description = new JsonObject();
-    description.addProperty("type", type);
+    JsonObject description = Json.of("type", type);
     toVault.convert(
         new MountEntry(
             new Mount("core/mounts", description),

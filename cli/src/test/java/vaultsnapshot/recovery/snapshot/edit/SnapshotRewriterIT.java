@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -55,8 +56,7 @@ final class SnapshotRewriterIT {
                   .containsAllEntriesOf(read.getValue().getAsJsonObject().asMap()));
     }
     for (Map.Entry<String, JsonElement> transit : recorded.getAsJsonObject("transit").entrySet()) {
-      JsonObject body = new JsonObject();
-      body.addProperty("ciphertext", transit.getKey());
+      JsonObject body = Json.of("ciphertext", transit.getKey());
       String key = admin.list("transit/keys").getFirst();
       assertThat(admin.post("transit/decrypt/" + key, body).data().get("plaintext"))
           .isEqualTo(transit.getValue());
