@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,8 +36,8 @@ import vaultsnapshot.support.template.ExampleStack;
 /** The packaged audit function checks snapshots that real runs stored. */
 final class AuditIT {
   private static FunctionSetup deployment;
-  private static RunningFunction function;
-  private static RunningFunction auditor;
+  @AutoClose private static RunningFunction function;
+  @AutoClose private static RunningFunction auditor;
 
   @TempDir private Path folder;
 
@@ -46,12 +46,6 @@ final class AuditIT {
     deployment = FunctionSetup.create(PreparedCluster.shared().secret());
     function = deployment.start();
     auditor = deployment.start(AuditHandler.class);
-  }
-
-  @AfterAll
-  static void stop() {
-    function.close();
-    auditor.close();
   }
 
   /** The functions keep the bucket's name. */

@@ -62,9 +62,7 @@ final class ClientCertificateIT {
   @BeforeEach
   void create() {
     backup = new BackupFixture(1, temporary);
-    backup.secret().addProperty("role_id", role.roleId());
-    backup.secret().addProperty("secret_id", role.secretId());
-    backup.secret().addProperty("ca_cert", cluster.ca().pem());
+    backup.logInTo(cluster, role);
     backup.with("VAULT_ADDR", cluster.vaultAddress());
   }
 

@@ -19,9 +19,7 @@ final class OldStandbyIT {
     try (LocalCluster cluster = LocalCluster.builder().oldestVersion().nodes(2).start();
         BackupFixture function = new BackupFixture(1, folder)) {
       BaoSetup.AppRole role = new BaoSetup(cluster.admin()).snapshotRole("backup");
-      function.secret().addProperty("role_id", role.roleId());
-      function.secret().addProperty("secret_id", role.secretId());
-      function.secret().addProperty("ca_cert", cluster.ca().pem());
+      function.logInTo(cluster, role);
       function.with("VAULT_ADDR", cluster.standbys().getFirst().address().toString());
 
       Receipt receipt = function.run(BackupFixture.scheduled(Instant.now().toString()));

@@ -22,9 +22,7 @@ final class RateLimitedBackupIT {
         BackupFixture backup = new BackupFixture(1, temporary)) {
       BaoApi admin = cluster.admin();
       BaoSetup.AppRole role = new BaoSetup(admin).snapshotRole("backup");
-      backup.secret().addProperty("role_id", role.roleId());
-      backup.secret().addProperty("secret_id", role.secretId());
-      backup.secret().addProperty("ca_cert", cluster.ca().pem());
+      backup.logInTo(cluster, role);
       backup.with("VAULT_ADDR", cluster.vaultAddress());
       admin.post("sys/quotas/config", Json.of("rate_limit_exempt_paths", List.of()));
       admin.post("sys/quotas/rate-limit/all", Json.of("rate", 1));

@@ -42,6 +42,8 @@ import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Runs backups in this JVM against fake servers for Vault, S3 and Secrets Manager. */
 public final class BackupFixture implements AutoCloseable {
@@ -104,6 +106,13 @@ public final class BackupFixture implements AutoCloseable {
 
   public FakeBucket bucket() {
     return bucket;
+  }
+
+  /** Gives the secret a real cluster's CA, and the credentials of this AppRole. */
+  public void logInTo(LocalCluster cluster, BaoSetup.AppRole role) {
+    secret.addProperty("role_id", role.roleId());
+    secret.addProperty("secret_id", role.secretId());
+    secret.addProperty("ca_cert", cluster.ca().pem());
   }
 
   /** Returns the cluster's secret, which tests can change. */

@@ -27,9 +27,7 @@ public final class Authenticator {
             .post(
                 "identity/mfa/method/totp/admin-generate",
                 Json.of("method_id", method, "entity_id", entity))
-            .data()
-            .get("url")
-            .getAsString();
+            .text("url");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int buffer = 0;
     int bits = 0;

@@ -33,18 +33,12 @@ public final class InstalledTools {
 
   /** Returns Vault 1.19.0, and skips the test without it. */
   public static Path oldVault() {
-    assumeTrue(
-        Files.isExecutable(pathOf("old-vault", "bin/vault")),
-        "Needs Vault 1.19.0. Install it with: tools/install old-vault");
-    return pathOf("old-vault", "bin/vault");
+    return assumeInstalled("old-vault", "bin/vault");
   }
 
   /** Returns OpenBao 2.6.1, and skips the test without it. */
   public static Path oldOpenBao() {
-    assumeTrue(
-        Files.isExecutable(pathOf("old-openbao", "bao")),
-        "Needs OpenBao 2.6.1. Install it with: tools/install old-openbao");
-    return pathOf("old-openbao", "bao");
+    return assumeInstalled("old-openbao", "bao");
   }
 
   /** Returns the folder with OpenTofu and its providers, and skips the test without it. */
@@ -62,42 +56,30 @@ public final class InstalledTools {
 
   /** Returns nginx, and skips the test without it. */
   public static Path nginx() {
-    assumeTrue(
-        Files.isExecutable(pathOf("nginx", "bin/nginx")),
-        "Needs nginx. Install it with: tools/install nginx");
-    return pathOf("nginx", "bin/nginx");
+    return assumeInstalled("nginx", "bin/nginx");
   }
 
   /** Returns the directory with the programs of age or gpg, and skips the test without it. */
   public static Path encryptionTool(String name) {
-    assumeTrue(
-        Files.isExecutable(pathOf(name, "bin/" + name)),
-        "Needs %1$s. Install it with: tools/install %1$s".formatted(name));
+    assumeInstalled(name, "bin/" + name);
     return pathOf(name, "bin");
   }
 
   /** Returns the directory with the unpacked packages of slapd, and skips the test without it. */
   public static Path slapd() {
-    assumeTrue(
-        Files.isExecutable(pathOf("slapd", "usr/sbin/slapd")),
-        "Needs slapd. Install it with: tools/install slapd");
+    assumeInstalled("slapd", "usr/sbin/slapd");
     return pathOf("slapd", "");
   }
 
   /** Returns the directory with the unpacked packages of HAProxy, and skips the test without it. */
   public static Path haproxy() {
-    assumeTrue(
-        Files.isExecutable(pathOf("haproxy", "usr/sbin/haproxy")),
-        "Needs HAProxy. Install it with: tools/install haproxy");
+    assumeInstalled("haproxy", "usr/sbin/haproxy");
     return pathOf("haproxy", "");
   }
 
   /** Returns actionlint, and skips the test without it. */
   public static Path actionlint() {
-    assumeTrue(
-        Files.isExecutable(pathOf("actionlint", "bin/actionlint")),
-        "Needs actionlint. Install it with: tools/install actionlint");
-    return pathOf("actionlint", "bin/actionlint");
+    return assumeInstalled("actionlint", "bin/actionlint");
   }
 
   public static Path zsh() {
@@ -106,10 +88,7 @@ public final class InstalledTools {
 
   /** Returns the secrets engine of {@code src/test/go/plugin}, and skips the test without it. */
   public static Path plugin() {
-    assumeTrue(
-        Files.isExecutable(pathOf("plugin", "plugin")),
-        "Needs the plugin. Build it with: tools/install plugin");
-    return pathOf("plugin", "plugin");
+    return assumeInstalled("plugin", "plugin");
   }
 
   /** Returns the Python interpreter that has LocalStack. */
@@ -139,6 +118,15 @@ public final class InstalledTools {
 
   private static Path pathOf(String tool, String file) {
     return Path.of(System.getProperty("user.home"), ".cache/vault-snapshot-lambda", tool, file);
+  }
+
+  /** Returns a tool's program, and skips the test without it. */
+  private static Path assumeInstalled(String tool, String file) {
+    Path path = pathOf(tool, file);
+    assumeTrue(
+        Files.isExecutable(path),
+        "Needs %1$s. Install it with: tools/install %1$s".formatted(tool));
+    return path;
   }
 
   private static Path installed(String tool, String file) {

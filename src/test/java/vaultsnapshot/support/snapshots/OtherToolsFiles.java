@@ -3,16 +3,14 @@ package vaultsnapshot.support.snapshots;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.stream.IntStream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import vaultsnapshot.core.archive.TarHeader;
 
 /** Changes snapshots as other tools, wrong clocks and the passing of time do. */
@@ -23,13 +21,7 @@ public final class OtherToolsFiles {
   private OtherToolsFiles() {}
 
   public static byte[] gzip(byte[] content) {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (OutputStream out = new GZIPOutputStream(packed)) {
-      out.write(content);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-    return packed.toByteArray();
+    return ArchiveBuilder.gzip(content, Deflater.DEFAULT_COMPRESSION);
   }
 
   /**

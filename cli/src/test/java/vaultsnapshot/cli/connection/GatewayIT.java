@@ -96,9 +96,7 @@ final class GatewayIT {
   @ValueSource(strings = {"/vault", "/any"})
   void functionBacksUp(String path) throws Exception {
     try (BackupFixture function = new BackupFixture(1, folder)) {
-      function.secret().addProperty("role_id", role.roleId());
-      function.secret().addProperty("secret_id", role.secretId());
-      function.secret().addProperty("ca_cert", cluster.ca().pem());
+      function.logInTo(cluster, role);
       function.secret().add("headers", Json.of(HEADER, PASSWORD));
       function.with("VAULT_ADDR", GATEWAY.address(path).toString());
 

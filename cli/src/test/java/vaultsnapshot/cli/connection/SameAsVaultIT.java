@@ -108,9 +108,7 @@ final class SameAsVaultIT {
     pkiCa =
         admin
             .post("pki/root/generate/internal", Json.of("common_name", "ca", "key_type", "ec"))
-            .data()
-            .get("certificate")
-            .getAsString();
+            .text("certificate");
     admin.post("sys/auth/cert", Json.of("type", "cert"));
     admin.post("auth/cert/certs/backup", Json.of("certificate", pkiCa));
     clusterCa = server.cluster().ca().pem();

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +61,8 @@ final class DiffIT {
   private static final String BUCKET = "diff";
 
   @TempDir private static Path folder;
-  private static PostgresServer database;
-  private static LocalCluster cluster;
+  @AutoClose private static PostgresServer database;
+  @AutoClose private static LocalCluster cluster;
   private static BaoApi admin;
 
   /** The unseal keys of the four snapshots. */
@@ -95,12 +95,6 @@ final class DiffIT {
     damagesUntil15 = incident.damage(incident.remaining());
     incident.ordinaryWork();
     takeSnapshotAt("15");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-    database.close();
   }
 
   @Test
@@ -386,7 +380,7 @@ final class DiffIT {
   }
 
   private static String uuid(String engine) {
-    return admin.get("sys/mounts/" + engine).data().get("uuid").getAsString();
+    return admin.get("sys/mounts/" + engine).text("uuid");
   }
 
   private static void takeSnapshotAt(String hour) {

@@ -160,8 +160,7 @@ final class OpenIT {
     data.assertUsable(admin);
     assertThat(admin.get("versions/data/db?version=1").data().getAsJsonObject("data").get("value"))
         .hasToString("\"old\"");
-    assertThat(admin.get("sys/policies/acl/reader").data().get("policy").getAsString())
-        .contains("app/*");
+    assertThat(admin.get("sys/policies/acl/reader").text("policy")).contains("app/*");
     assertThat(admin.get("auth/people/users/ann").data().get("token_policies"))
         .hasToString("[\"reader\"]");
   }

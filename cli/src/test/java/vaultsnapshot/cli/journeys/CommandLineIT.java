@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.UUID;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ final class CommandLineIT {
   private static final String OF_TEST = "test/20201122T020000Z.snap";
 
   @TempDir private static Path folder;
-  private static LocalCluster openBao;
+  @AutoClose private static LocalCluster openBao;
   private static String bucket;
 
   @BeforeAll
@@ -59,11 +59,6 @@ final class CommandLineIT {
     openBao = LocalCluster.start(1);
     bucket = "cli-" + UUID.randomUUID();
     LocalAws.shared().createBucket(bucket);
-  }
-
-  @AfterAll
-  static void stop() {
-    openBao.close();
   }
 
   @Test
@@ -116,8 +111,7 @@ final class CommandLineIT {
     CommandRunner cli = cli("renamed");
     String key = backUp(cli);
     String oldName = "renamed/20200101T000000Z.snap";
-    s3().copyObject(copy ->
-        copy.sourceBucket(bucket).sourceKey(key).destinationBucket(bucket).destinationKey(oldName));
+    LocalAws.shared().copy(bucket, key, bucket, oldName);
     assertThat(cli.run("restore", oldName).out())
         .as("the age of the data, not of the name")
         .containsPattern("(?m)^Taken +\\S+ \\S+ UTC(, \\d+ minutes? ago)?$");
@@ -160,11 +154,7 @@ final class CommandLineIT {
   void movedSnapshotFailsButIsCalledIntact() {
     String key = backUp(cli("old"));
     for (String old : List.of(key, key.replace(".snap", ".json"))) {
-      s3().copyObject(copy ->
-          copy.sourceBucket(bucket)
-              .sourceKey(old)
-              .destinationBucket(bucket)
-              .destinationKey(old.replace("old/", "new/")));
+      LocalAws.shared().copy(bucket, old, bucket, old.replace("old/", "new/"));
     }
 
     Result moved = cli("new").run("verify");

@@ -73,13 +73,7 @@ final class AftermathIT {
       Result repaired = cluster.run(cluster.input(), repair.toArray(String[]::new));
       repaired.assertExitCode(0);
       new Aftermath(cluster, List.of(retired), log, function).assertHealthy();
-      assertThat(
-              cluster
-                  .admin()
-                  .post("transit/decrypt/orders", encrypted)
-                  .data()
-                  .get("plaintext")
-                  .getAsString())
+      assertThat(cluster.admin().post("transit/decrypt/orders", encrypted).text("plaintext"))
           .isEqualTo("b3JkZXI=");
     }
   }

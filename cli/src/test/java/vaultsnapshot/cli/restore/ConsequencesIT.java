@@ -382,7 +382,7 @@ final class ConsequencesIT {
   }
 
   private String staticPassword(String role) {
-    return admin.get("database/static-creds/" + role).data().get("password").getAsString();
+    return admin.get("database/static-creds/" + role).text("password");
   }
 
   private String createToken(String ttl) {
@@ -400,11 +400,7 @@ final class ConsequencesIT {
   }
 
   private String encrypt(String path) {
-    return admin
-        .post(path, Json.of("plaintext", "b3JkZXI="))
-        .data()
-        .get("ciphertext")
-        .getAsString();
+    return admin.post(path, Json.of("plaintext", "b3JkZXI=")).text("ciphertext");
   }
 
   private boolean decrypts(String path, String ciphertext) {

@@ -57,8 +57,7 @@ final class CopiedTokensIT {
         .contains(
             "Your token is also a root token of the source",
             "this cluster had the source's encryption keys",
-            "token revoke -accessor "
-                + api.get("auth/token/lookup-self").data().get("accessor").getAsString());
+            "token revoke -accessor " + api.get("auth/token/lookup-self").text("accessor"));
     Path copy = api.snapshot(target.newFile());
     Map<String, String> records = target.hunter(copy).read(copy);
     assertThat(records.toString()).contains(callers).doesNotContain(shared);

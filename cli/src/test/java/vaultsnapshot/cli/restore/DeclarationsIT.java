@@ -202,10 +202,6 @@ final class DeclarationsIT {
   }
 
   private static String auditHash(BaoApi admin) {
-    return admin
-        .post("sys/audit-hash/same", Json.of("input", "a"))
-        .data()
-        .get("hash")
-        .getAsString();
+    return admin.post("sys/audit-hash/same", Json.of("input", "a")).text("hash");
   }
 }

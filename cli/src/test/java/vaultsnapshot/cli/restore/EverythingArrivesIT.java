@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +74,7 @@ final class EverythingArrivesIT {
 
   @TempDir private static Path folder;
   private static final Map<Product, Original> ORIGINALS = new EnumMap<>(Product.class);
-  private static PostgresServer database;
+  @AutoClose private static PostgresServer database;
   private static String plugins;
 
   private static final Map<List<Product>, Arrival> ARRIVALS = new HashMap<>();
@@ -132,11 +132,6 @@ final class EverythingArrivesIT {
                 data, snapshot.toString(), keys(cluster), data.differences(cluster.admin())));
       }
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    database.close();
   }
 
   /** OpenBao never becomes active if a stored audit device contradicts its configuration. */

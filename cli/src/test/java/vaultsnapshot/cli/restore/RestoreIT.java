@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,9 +51,9 @@ final class RestoreIT {
   private static final String BUCKET = "restore-" + UUID.randomUUID();
 
   /** Has the same key for auto-unseal as staging, so that it accepts staging's snapshots. */
-  private static LocalCluster production;
+  @AutoClose private static LocalCluster production;
 
-  private static LocalCluster staging;
+  @AutoClose private static LocalCluster staging;
   private static Path stagingSnapshot;
 
   /** A node whose files are limited to 20 MB can't apply it. */
@@ -76,12 +76,6 @@ final class RestoreIT {
       store.write("large/" + i, Map.of("text", "x".repeat(700_000)));
     }
     largeSnapshot = staging.admin().snapshot(folder.resolve("large.snap"));
-  }
-
-  @AfterAll
-  static void stop() {
-    production.close();
-    staging.close();
   }
 
   /** After a restart, it takes some seconds until the leader knows a node's address. */

@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ final class RewrittenRestoreIT {
   private static final List<String> TYPED_SEAL_KEY =
       Product.chosen() == Product.VAULT ? List.of() : List.of(LocalNode.sealKey(SEAL_KEY));
 
-  private static LocalCluster original;
+  @AutoClose private static LocalCluster original;
   private static SampleData data;
   private static String snapshot;
 
@@ -74,11 +74,6 @@ final class RewrittenRestoreIT {
     original = LocalCluster.start(1);
     data = SampleData.create(original.admin());
     snapshot = original.admin().snapshot(folder.resolve("original.snap")).toString();
-  }
-
-  @AfterAll
-  static void stop() {
-    original.close();
   }
 
   @Test

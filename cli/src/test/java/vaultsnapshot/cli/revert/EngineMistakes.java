@@ -94,14 +94,7 @@ record EngineMistakes(OperatedCluster vault, String name) {
     String client =
         vault.admin().post("auth/token/create/" + name, Json.of("entity_alias", name)).token();
     Supplier<String> sign =
-        () ->
-            vault
-                .admin()
-                .withToken(client)
-                .get("identity/oidc/token/" + name)
-                .data()
-                .get("token")
-                .getAsString();
+        () -> vault.admin().withToken(client).get("identity/oidc/token/" + name).text("token");
     // The snapshot already has the key that the first rotation activates.
     Runnable rotate = () -> IntStream.range(0, 2).forEach(_ -> vault.write(key + "/rotate", "{}"));
     return new Mistake(key)

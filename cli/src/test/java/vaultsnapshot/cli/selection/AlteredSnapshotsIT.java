@@ -255,12 +255,7 @@ final class AlteredSnapshotsIT {
       bucket = Buckets.newBucket("prod");
       for (String key : keysIn(original)) {
         LocalAws.shared()
-            .s3()
-            .copyObject(copy ->
-                copy.sourceBucket(original.get("SNAPSHOT_BUCKET"))
-                    .sourceKey(key)
-                    .destinationBucket(bucket.get("SNAPSHOT_BUCKET"))
-                    .destinationKey(key));
+            .copy(original.get("SNAPSHOT_BUCKET"), key, bucket.get("SNAPSHOT_BUCKET"), key);
       }
 
       assertQuiet(script(other, "restore newest --copy --no-backup" + CONFIRM));

@@ -460,7 +460,7 @@ final class HistoryIT {
   }
 
   private static String policy(String name) {
-    return api.get("sys/policies/acl/" + name).data().get("policy").getAsString();
+    return api.get("sys/policies/acl/" + name).text("policy");
   }
 
   private static byte[] snapshot(BaoApi server) throws IOException {

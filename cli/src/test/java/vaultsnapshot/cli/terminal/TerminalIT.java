@@ -2,12 +2,14 @@ package vaultsnapshot.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.support.commands.CommandLineProcess;
@@ -28,20 +30,19 @@ final class TerminalIT {
   void wrongKeyNeedsOnlyOneMore() throws Exception {
     String wrong = KEYS.get(1).replace(KEYS.get(1).charAt(5), 'x');
     String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                "%s kv get secret/app/db --field password --snapshot '%s'"
-                    .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
-                text -> {
-                  if (text.endsWith("1 of 3 (hidden): ")) {
-                    return KEYS.getFirst();
-                  } else if (text.endsWith("2 of 3 (hidden): ")) {
-                    return wrong;
-                  } else if (text.endsWith("3 of 3 (hidden): ")) {
-                    return KEYS.get(2);
-                  }
-                  return text.endsWith("another unseal key (hidden): ") ? KEYS.get(3) : "";
-                });
+        type(
+            "%s kv get secret/app/db --field password --snapshot '%s'"
+                .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
+            text -> {
+              if (text.endsWith("1 of 3 (hidden): ")) {
+                return KEYS.getFirst();
+              } else if (text.endsWith("2 of 3 (hidden): ")) {
+                return wrong;
+              } else if (text.endsWith("3 of 3 (hidden): ")) {
+                return KEYS.get(2);
+              }
+              return text.endsWith("another unseal key (hidden): ") ? KEYS.get(3) : "";
+            });
     assertThat(output).contains("These unseal keys don't decrypt the snapshot", "third");
   }
 
@@ -63,8 +64,7 @@ final class TerminalIT {
     String get =
         "%s kv get secret/app/db --field password --snapshot '%s' < '%s'"
             .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath(), keys);
-    return new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-        .run(line.replace("%s", get), _ -> "");
+    return type(line.replace("%s", get), _ -> "");
   }
 
   /** People paste all unseal keys at once. */
@@ -112,24 +112,23 @@ final class TerminalIT {
         """
             .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath());
     String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                commands,
-                text -> {
-                  if (text.endsWith("1 of 3 (hidden): ")) {
-                    // The CLI spawns a process right after the prompt, and can't be suspended in
-                    // the middle of that.
-                    Instant spawned = Instant.now().plusSeconds(2);
-                    Waiting.until(
-                        "a person's reaction time",
-                        Duration.ofMinutes(1),
-                        () -> Instant.now().isAfter(spawned));
-                    return Terminal.CTRL_Z;
-                  }
-                  return text.endsWith("Resumed: ") && !text.contains("2 of 3")
-                      ? String.join("\n", KEYS)
-                      : "";
-                });
+        type(
+            commands,
+            text -> {
+              if (text.endsWith("1 of 3 (hidden): ")) {
+                // The CLI spawns a process right after the prompt, and can't be suspended in
+                // the middle of that.
+                Instant spawned = Instant.now().plusSeconds(2);
+                Waiting.until(
+                    "a person's reaction time",
+                    Duration.ofMinutes(1),
+                    () -> Instant.now().isAfter(spawned));
+                return Terminal.CTRL_Z;
+              }
+              return text.endsWith("Resumed: ") && !text.contains("2 of 3")
+                  ? String.join("\n", KEYS)
+                  : "";
+            });
 
     assertThat(output).contains("third", " echo ").doesNotContain(KEYS);
   }
@@ -168,30 +167,28 @@ final class TerminalIT {
   @Test
   void ctrlCEndsTheQuestionForAKey() throws Exception {
     String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                """
-                %s kv list --snapshot '%s' || echo "Exit code $?"
-                stty -a
-                """
-                    .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
-                text -> text.endsWith("1 of 3 (hidden): ") ? Terminal.CTRL_C : "");
+        type(
+            """
+            %s kv list --snapshot '%s' || echo "Exit code $?"
+            stty -a
+            """
+                .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
+            text -> text.endsWith("1 of 3 (hidden): ") ? Terminal.CTRL_C : "");
     assertThat(output).contains("Interrupted.", "Exit code 130", " icanon", " echo ");
   }
 
   @Test
   void onlyATerminalGetsWrappedLinesAndColours() throws Exception {
     String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                """
-                stty cols 50
-                %s list a || true
-                NO_COLOR=1 %1$s list a || true
-                %1$s list a 2> errors || true
-                """
-                    .formatted(command()),
-                _ -> "");
+        type(
+            """
+            stty cols 50
+            %s list a || true
+            NO_COLOR=1 %1$s list a || true
+            %1$s list a 2> errors || true
+            """
+                .formatted(command()),
+            _ -> "");
 
     String plain = Files.readString(folder.resolve("errors")).replace("\n", "\r\n");
     assertThat(plain)
@@ -207,24 +204,28 @@ final class TerminalIT {
   @Test
   void bashCompletesCommandsAndOptions() throws Exception {
     String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                """
-                set +e
-                source <(%s completion bash)
-                complete -p ./vault-snapshot
-                for COMP_LINE in 'vault-snapshot reco' './vault-snapshot recover --overw'; do
-                  COMP_WORDS=($COMP_LINE)
-                  COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-                  _complete_vault-snapshot
-                  echo "<${COMPREPLY[*]}>"
-                done
-                """
-                    .formatted(command()),
-                _ -> "");
+        type(
+            """
+            set +e
+            source <(%s completion bash)
+            complete -p ./vault-snapshot
+            for COMP_LINE in 'vault-snapshot reco' './vault-snapshot recover --overw'; do
+              COMP_WORDS=($COMP_LINE)
+              COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+              _complete_vault-snapshot
+              echo "<${COMPREPLY[*]}>"
+            done
+            """
+                .formatted(command()),
+            _ -> "");
 
     assertThat(output)
         .contains("-F _complete_vault-snapshot ./vault-snapshot", "<recover>", "<--overwrite>");
+  }
+
+  private String type(String commands, Function<String, String> answers)
+      throws IOException, InterruptedException {
+    return new Terminal(folder, Map.of("PATH", System.getenv("PATH"))).run(commands, answers);
   }
 
   private static String command() {

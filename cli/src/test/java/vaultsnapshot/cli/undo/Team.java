@@ -39,7 +39,7 @@ final class Team {
     entity = earlierLogin.get("entity_id").getAsString();
     BaoApi application = as(earlierLogin);
     folders().forEach(folder -> application.post(folder + "/notes", Json.of("a", "b")));
-    idToken = application.get("identity/oidc/token/" + name).data().get("token").getAsString();
+    idToken = application.get("identity/oidc/token/" + name).text("token");
     ciphertext =
         vault
             .write(name + "-transit/encrypt/data", "{'plaintext':'%s'}", PLAINTEXT)
@@ -75,8 +75,7 @@ final class Team {
                 .data()
                 .toString())
         .contains(PLAINTEXT);
-    String newIdToken =
-        application.get("identity/oidc/token/" + name).data().get("token").getAsString();
+    String newIdToken = application.get("identity/oidc/token/" + name).text("token");
     for (String token : List.of(idToken, newIdToken)) {
       assertThat(IdToken.verify(vault.admin(), token).get("sub").getAsString()).isEqualTo(entity);
     }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -34,6 +33,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.support.snapshots.ArchiveBuilder;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Opens snapshots with the keys that their cluster has later. */
@@ -166,12 +166,7 @@ final class OlderSnapshotCheckTest {
 
   /** Returns the cluster after a rekey or a migration of its seal, which both keep the keyring. */
   private static OpenSnapshot withSealOf(String name, String other) throws IOException {
-    OpenSnapshot target = open(other);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(open(name), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive()
-        .writeTo(out);
-    return sealed(out.toByteArray()).unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
+    return Rewrites.open(open(name), open(other), SnapshotRewriter.Purpose.MOVE);
   }
 
   private static OpenSnapshot open(String name) throws IOException {

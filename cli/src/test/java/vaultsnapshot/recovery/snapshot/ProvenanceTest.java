@@ -3,28 +3,26 @@ package vaultsnapshot.recovery.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Provenance.Verdict;
-import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 final class ProvenanceTest {
   private final OpenSnapshot production = OpenableSnapshots.openBao();
   private final OpenSnapshot beforeCopy = OpenableSnapshots.incident("before");
-  private final OpenSnapshot staging = restore(production, beforeCopy, Purpose.COPY);
+  private final OpenSnapshot staging = Rewrites.open(production, beforeCopy, Purpose.COPY);
 
   ProvenanceTest() throws IOException {}
 
   @Test
   void movedClusterOwnsItsEarlierSnapshots() throws IOException {
-    Provenance earlier = Provenance.of(production, restore(production, beforeCopy, Purpose.MOVE));
+    Provenance earlier =
+        Provenance.of(production, Rewrites.open(production, beforeCopy, Purpose.MOVE));
 
     assertThat(earlier.verdict()).isEqualTo(Verdict.OWN);
     assertThat(earlier.allowsPause()).isTrue();
@@ -84,7 +82,7 @@ final class ProvenanceTest {
   @Test
   void secondSealKeyCountsOnlyInTheClusterThatHasIt() throws IOException {
     OpenSnapshot twoKeys = with(production, production.material(), Authenticity.SECOND_KEY);
-    OpenSnapshot moved = restore(production, beforeCopy, Purpose.MOVE);
+    OpenSnapshot moved = Rewrites.open(production, beforeCopy, Purpose.MOVE);
 
     assertThat(Provenance.of(twoKeys, production).isAuthentic()).isTrue();
     assertThat(Provenance.of(twoKeys, moved).isAuthentic()).isFalse();
@@ -111,13 +109,5 @@ final class ProvenanceTest {
   private static OpenSnapshot with(
       OpenSnapshot snapshot, KeyMaterial keys, Authenticity authenticity) {
     return new OpenSnapshot(snapshot.archive(), snapshot.entries(), keys, authenticity);
-  }
-
-  private static OpenSnapshot restore(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
-      throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(source, target, purpose, _ -> Set.of("")).archive().writeTo(out);
-    return OpenableSnapshots.sealed(out.toByteArray())
-        .unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
   }
 }

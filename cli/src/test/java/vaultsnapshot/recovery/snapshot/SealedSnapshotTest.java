@@ -9,7 +9,6 @@ import static vaultsnapshot.support.snapshots.OpenableSnapshots.shamirKey;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +18,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Reads snapshots of old clusters, and refuses those of Vault Enterprise. */
 final class SealedSnapshotTest {
@@ -77,14 +77,10 @@ final class SealedSnapshotTest {
     // The file was made from a newer snapshot. Servers write this entry only with a root key.
     OpenSnapshot old = new CraftedSnapshot(recorded).without("core/shamir-kek").open();
     OpenSnapshot target = OpenableSnapshots.openBao();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive()
-        .writeTo(out);
+    byte[] moved = Rewrites.archive(old, target, SnapshotRewriter.Purpose.MOVE);
     SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKeys().aesKey().clone());
-    assertThat(sealed(out.toByteArray()).unseal(targetKey).mounts()).isEqualTo(old.mounts());
-    assertThatThrownBy(
-            () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> Set.of("")))
+    assertThat(sealed(moved).unseal(targetKey).mounts()).isEqualTo(old.mounts());
+    assertThatThrownBy(() -> Rewrites.prepare(target, old, SnapshotRewriter.Purpose.MOVE))
         .hasMessageContaining("vault operator rekey");
   }
 }

@@ -153,8 +153,7 @@ final class Victims {
   }
 
   private String alias(String entity, String method, String name) {
-    String accessor =
-        admin.get(namespace + "sys/auth/" + method).data().get("accessor").getAsString();
+    String accessor = admin.get(namespace + "sys/auth/" + method).text("accessor");
     String body = "{'name':'%s','canonical_id':'%s','mount_accessor':'%s'}";
     return "identity/entity-alias/id/"
         + id(post("identity/entity-alias", body.formatted(name, entity, accessor)));
@@ -171,7 +170,7 @@ final class Victims {
         "pki/roles/web",
         "{'allowed_domains':['b.example'],'max_ttl':'90m'}",
         "~ @pki/roles/web max_ttl 1h -> 1h30m, allowed_domains -a.example +b.example");
-    String serial = issue().data().get("serial_number").getAsString();
+    String serial = issue().text("serial_number");
     changes(
         "pki/revoke",
         "{'serial_number':'" + serial + "'}",
@@ -283,7 +282,7 @@ final class Victims {
     post("auth/userpass/login/newcomer" + rounds++ % 3, "{'password':'CANARY'}");
     String role = "auth/approle/role/busy";
     for (String limit : List.of("{}", "{'num_uses':1}")) {
-      String secretId = post(role + "/secret-id", limit).data().get("secret_id").getAsString();
+      String secretId = post(role + "/secret-id", limit).text("secret_id");
       post("auth/approle/login", "{'role_id':'CANARY-busy','secret_id':'" + secretId + "'}");
     }
     // One that the next round uses up.
@@ -331,6 +330,6 @@ final class Victims {
   }
 
   private static String id(BaoAnswer answer) {
-    return answer.data().get("id").getAsString();
+    return answer.text("id");
   }
 }

@@ -95,7 +95,7 @@ final class ClusterData {
 
   /** Returns the accessor of a login method. */
   String accessor(String method) {
-    return admin.get(namespace + "sys/auth/" + method).data().get("accessor").getAsString();
+    return admin.get(namespace + "sys/auth/" + method).text("accessor");
   }
 
   /** Returns the types that the server itself contains. */

@@ -18,9 +18,7 @@ public final class Identities {
   private void entitiesAndGroups() {
     String entity =
         data.write("identity/entity/name/ann", "{'metadata':{'team':'a'},'policies':['default']}")
-            .data()
-            .get("id")
-            .getAsString();
+            .text("id");
     data.send(
         "identity/entity-alias",
         "{'name':'ann','canonical_id':'%s','mount_accessor':'%s'}"
@@ -28,11 +26,7 @@ public final class Identities {
     data.write(
         "identity/group/name/team",
         "{'policies':['default'],'member_entity_ids':['" + entity + "']}");
-    String external =
-        data.write("identity/group/name/outside", "{'type':'external'}")
-            .data()
-            .get("id")
-            .getAsString();
+    String external = data.write("identity/group/name/outside", "{'type':'external'}").text("id");
     data.send(
         "identity/group-alias",
         "{'name':'admins','canonical_id':'%s','mount_accessor':'%s'}"
@@ -55,11 +49,7 @@ public final class Identities {
   }
 
   private void loginMfa() {
-    String method =
-        data.send("identity/mfa/method/totp", "{'issuer':'Example'}")
-            .data()
-            .get("method_id")
-            .getAsString();
+    String method = data.send("identity/mfa/method/totp", "{'issuer':'Example'}").text("method_id");
     data.shows("identity/mfa/method/totp/" + method);
     data.write(
         "identity/mfa/login-enforcement/people",

@@ -48,7 +48,7 @@ final class LoginMethods {
     data.works(
         role,
         "auth/approle/login",
-        "{'role_id':'chosen','secret_id':'" + secret.data().get("secret_id").getAsString() + "'}");
+        "{'role_id':'chosen','secret_id':'" + secret.text("secret_id") + "'}");
   }
 
   private void cert() {

@@ -188,6 +188,6 @@ final class ProductFeatures {
         role, "{'db_name':'postgresql','username':'scheduled','rotation_schedule':'0 3 1 7 *'}");
     data.returns(
         "database/static-roles/scheduled-password",
-        api -> api.get("database/static-creds/special").data().get("password").getAsString());
+        api -> api.get("database/static-creds/special").text("password"));
   }
 }

@@ -109,9 +109,7 @@ final class SecretsEngines {
     data.write("transit/keys/" + name, "{'type':'" + type + "','exportable':true}");
     String ciphertext =
         data.send("transit/encrypt/" + name, "{'plaintext':'" + PLAINTEXT + "'}")
-            .data()
-            .get("ciphertext")
-            .getAsString();
+            .text("ciphertext");
     String body = "{'ciphertext':'" + ciphertext + "'}";
     data.returns("transit/keys/" + name, "transit/decrypt/" + name, body, "plaintext");
   }
@@ -120,10 +118,7 @@ final class SecretsEngines {
     String name = "signing-" + type;
     data.write("transit/keys/" + name, "{'type':'" + type + "'}");
     String signature =
-        data.send("transit/sign/" + name, "{'input':'" + PLAINTEXT + "'}")
-            .data()
-            .get("signature")
-            .getAsString();
+        data.send("transit/sign/" + name, "{'input':'" + PLAINTEXT + "'}").text("signature");
     String body = "{'input':'" + PLAINTEXT + "','signature':'" + signature + "'}";
     data.returns("transit/keys/" + name, "transit/verify/" + name, body, "valid");
     data.works("transit/keys/" + name, "transit/sign/" + name, "{'input':'" + PLAINTEXT + "'}");
@@ -148,16 +143,12 @@ final class SecretsEngines {
         data.send(
                 "pki/intermediate/generate/internal",
                 "{'common_name':'pending','key_name':'pending','key_type':'ec'}")
-            .data()
-            .get("csr")
-            .getAsString();
+            .text("csr");
     data.shows("pki/key/pending");
     data.shows("pki/config/issuers");
     String certificate =
         data.send("pki/issuer/first/sign-intermediate", "{'csr':'" + request + "'}")
-            .data()
-            .get("certificate")
-            .getAsString();
+            .text("certificate");
     data.works(
         "pki/key/pending", "pki/intermediate/set-signed", "{'certificate':'" + certificate + "'}");
   }
@@ -190,8 +181,7 @@ final class SecretsEngines {
         "totp/keys/phone",
         "{'key':'GEZDGNBVGY3TQOJQ','issuer':'Example','account_name':'ann','period':1000000000}");
     data.returns(
-        "totp/keys/phone",
-        api -> api.get(data.namespace() + "totp/code/phone").data().get("code").getAsString());
+        "totp/keys/phone", api -> api.get(data.namespace() + "totp/code/phone").text("code"));
   }
 
   private void database(PostgresServer server) {
@@ -213,8 +203,8 @@ final class SecretsEngines {
     String credentials = data.namespace() + "database/creds/app";
     data.works("database/roles/app", api -> api.get(credentials).isSuccess());
     BaoAnswer lease = data.admin().get(credentials);
-    String password = lease.data().get("password").getAsString();
-    String dynamicUser = lease.data().get("username").getAsString();
+    String password = lease.text("password");
+    String dynamicUser = lease.text("username");
     data.works("database/creds/app", _ -> server.accepts(dynamicUser, password));
     String id = lease.body().get("lease_id").getAsString();
     data.works("database/creds/app", "sys/leases/lookup", "{'lease_id':'" + id + "'}");

@@ -52,19 +52,13 @@ public final class FieldTrials {
   private void defineVariables(int number) {
     variables.put("$certificate" + number, new LocalCa().pem());
     variables.put("$publicKey" + number, new LocalIssuer().publicKeyPem());
-    variables.put("$entity" + number, admin.post("identity/entity").data().get("id").getAsString());
-    variables.put("$group" + number, admin.post("identity/group").data().get("id").getAsString());
+    variables.put("$entity" + number, admin.post("identity/entity").text("id"));
+    variables.put("$group" + number, admin.post("identity/group").text("id"));
     variables.put(
         "$method" + number,
-        admin
-            .post("identity/mfa/method/totp", Json.of("issuer", "a"))
-            .data()
-            .get("method_id")
-            .getAsString());
+        admin.post("identity/mfa/method/totp", Json.of("issuer", "a")).text("method_id"));
     enable("auth/other" + number, "auth/userpass");
-    variables.put(
-        "$accessor" + number,
-        admin.get("sys/auth/other" + number).data().get("accessor").getAsString());
+    variables.put("$accessor" + number, admin.get("sys/auth/other" + number).text("accessor"));
     admin.post(
         "identity/oidc/key/key" + number, Json.of("algorithm", "ES256", "allowed_client_ids", "*"));
     for (String kind : List.of("assignment", "scope")) {

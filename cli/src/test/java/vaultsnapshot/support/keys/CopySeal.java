@@ -8,8 +8,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.kms.KmsClient;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
@@ -30,13 +28,7 @@ public interface CopySeal {
   }
 
   static CopySeal kms() {
-    return new Aes(wrapped -> {
-      try (KmsClient kms = LocalAws.shared().client(KmsClient.builder())) {
-        return kms.decrypt(request -> request.ciphertextBlob(SdkBytes.fromByteArray(wrapped)))
-            .plaintext()
-            .asByteArray();
-      }
-    });
+    return new Aes(wrapped -> LocalAws.shared().decrypt(wrapped));
   }
 
   /**
@@ -86,7 +78,7 @@ public interface CopySeal {
     private String call(String operation, String input, String value, String output) {
       JsonObject body = new JsonObject();
       body.addProperty(input, value);
-      return server.post("transit/" + operation + "/" + key, body).data().get(output).getAsString();
+      return server.post("transit/" + operation + "/" + key, body).text(output);
     }
   }
 }

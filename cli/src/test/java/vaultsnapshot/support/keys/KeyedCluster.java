@@ -14,8 +14,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.kms.KmsClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -132,11 +130,7 @@ public final class KeyedCluster implements AutoCloseable {
           .map(Base64.getDecoder()::decode)
           .orElseGet(() -> KeyHunter.combine(shares));
     }
-    try (KmsClient kms = LocalAws.shared().client(KmsClient.builder())) {
-      return kms.decrypt(request -> request.ciphertextBlob(SdkBytes.fromByteArray(wrapped)))
-          .plaintext()
-          .asByteArray();
-    }
+    return LocalAws.shared().decrypt(wrapped);
   }
 
   /** Enables an audit device, and returns its log. */

@@ -2,7 +2,6 @@ package vaultsnapshot.core.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -115,10 +114,7 @@ final class LoadBalancerIT {
 
   private static Outcome checkAndBackUp(URI balancer) throws Exception {
     try (BackupFixture backup = new BackupFixture(1, folder)) {
-      JsonObject secret = backup.secret();
-      secret.addProperty("role_id", role.roleId());
-      secret.addProperty("secret_id", role.secretId());
-      secret.addProperty("ca_cert", cluster.ca().pem());
+      backup.logInTo(cluster, role);
       backup.with("VAULT_ADDR", balancer.toString());
       return new Outcome(
           backup.check(BackupFixture.scheduled("2026-11-22T02:00:00Z")),

@@ -221,9 +221,7 @@ final class NodeOutageIT {
 
   private static BackupFixture function(String address) {
     BackupFixture function = new BackupFixture(1, folder);
-    function.secret().addProperty("role_id", role.roleId());
-    function.secret().addProperty("secret_id", role.secretId());
-    function.secret().addProperty("ca_cert", cluster.ca().pem());
+    function.logInTo(cluster, role);
     return function.with("VAULT_ADDR", address);
   }
 

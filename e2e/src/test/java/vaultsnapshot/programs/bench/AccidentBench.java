@@ -122,7 +122,7 @@ public final class AccidentBench {
             .parallel()
             .mapToObj(
                 i -> api.post("identity/entity", Json.of("name", "user-" + i, "policies", "user")))
-            .map(answer -> answer.data().get("id").getAsString())
+            .map(answer -> answer.text("id"))
             .toList();
     cluster.snapshot("from.snap");
     for (int i = 0; i < count; i += ENTITIES_PER_DELETION) {

@@ -55,9 +55,8 @@ record Company(BaoApi admin) {
   /** Creates a user who gets the team's policy through a group. */
   private void employ(String name, String team) {
     new BaoSetup(admin).user("userpass", name, "playground", List.of());
-    String entity =
-        admin.post("identity/entity", Json.of("name", name)).data().get("id").getAsString();
-    String accessor = admin.get("sys/auth/userpass").data().get("accessor").getAsString();
+    String entity = admin.post("identity/entity", Json.of("name", name)).text("id");
+    String accessor = admin.get("sys/auth/userpass").text("accessor");
     admin.post(
         "identity/entity-alias",
         Json.of("name", name, "canonical_id", entity, "mount_accessor", accessor));

@@ -52,7 +52,7 @@ final class Applications {
   }
 
   void checkDatabase(BaoApi admin) {
-    String password = admin.get("database/static-creds/app").data().get("password").getAsString();
+    String password = admin.get("database/static-creds/app").text("password");
     assertThat(database.accepts("app", password)).as("the static role's login").isTrue();
     assertThat(database.accepts("vault", PASSWORD)).as("the password that people know").isFalse();
   }

@@ -497,13 +497,7 @@ public final class Drill implements AutoCloseable {
 
   private void replicate() {
     objects(bucket)
-        .forEach(object ->
-            aws.s3()
-                .copyObject(copy ->
-                    copy.sourceBucket(bucket)
-                        .sourceKey(object.key())
-                        .destinationBucket(bucket + "-replica")
-                        .destinationKey(object.key())));
+        .forEach(object -> aws.copy(bucket, object.key(), bucket + "-replica", object.key()));
   }
 
   private Stream<S3Object> objects(String name) {

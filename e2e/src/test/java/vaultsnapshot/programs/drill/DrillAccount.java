@@ -101,12 +101,7 @@ final class DrillAccount implements AutoCloseable {
   /** Leaves the bucket's objects only in the replica. */
   void loseRegion() {
     for (String key : objects()) {
-      aws.s3()
-          .copyObject(copy ->
-              copy.sourceBucket(BUCKET)
-                  .sourceKey(key)
-                  .destinationBucket(REPLICA)
-                  .destinationKey(key));
+      aws.copy(BUCKET, key, REPLICA, key);
       aws.s3().deleteObject(delete -> delete.bucket(BUCKET).key(key));
     }
   }

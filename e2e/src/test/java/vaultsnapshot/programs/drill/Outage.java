@@ -167,8 +167,7 @@ final class Outage implements AutoCloseable {
       return "export VAULT_ADDR=" + cluster.leader().address() + "\n" + block;
     }
     if (block.contains("ACCESSOR")) {
-      String own =
-          operator.api().get("auth/token/lookup-self").data().get("accessor").getAsString();
+      String own = operator.api().get("auth/token/lookup-self").text("accessor");
       return lastScreen
           .lines()
           .filter(accessor -> !accessor.equals(own))

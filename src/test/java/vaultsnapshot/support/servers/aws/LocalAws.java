@@ -11,6 +11,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
@@ -122,6 +123,11 @@ public final class LocalAws implements AutoCloseable {
     s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString(text));
   }
 
+  public void copy(String bucket, String key, String toBucket, String toKey) {
+    s3.copyObject(copy ->
+        copy.sourceBucket(bucket).sourceKey(key).destinationBucket(toBucket).destinationKey(toKey));
+  }
+
   /** Returns the keys of a bucket's current objects. */
   public List<String> keys(String bucket) {
     return s3.listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
@@ -133,6 +139,15 @@ public final class LocalAws implements AutoCloseable {
   public synchronized String kmsKey(String name) {
     try (KmsClient kms = client(KmsClient.builder())) {
       return kmsKeys.computeIfAbsent(name, _ -> kms.createKey().keyMetadata().arn());
+    }
+  }
+
+  /** Decrypts what any of the KMS keys has encrypted. */
+  public byte[] decrypt(byte[] ciphertext) {
+    try (KmsClient kms = client(KmsClient.builder())) {
+      return kms.decrypt(request -> request.ciphertextBlob(SdkBytes.fromByteArray(ciphertext)))
+          .plaintext()
+          .asByteArray();
     }
   }
 

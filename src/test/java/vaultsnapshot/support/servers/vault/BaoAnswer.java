@@ -23,6 +23,11 @@ public record BaoAnswer(int status, JsonObject body) {
     return body.getAsJsonObject("data");
   }
 
+  /** Returns a field of the body's {@code data}. */
+  public String text(String field) {
+    return data().get(field).getAsString();
+  }
+
   /** Returns the body's {@code data}, or the whole body if it has none, as under {@code sys/}. */
   public JsonObject content() {
     return Json.object(body, "data").orElse(body);

@@ -58,8 +58,8 @@ public final class BaoSetup {
     body.add("token_policies", GSON.toJsonTree(policies));
     api.post(path, body);
     return new AppRole(
-        api.get(path + "/role-id").data().get("role_id").getAsString(),
-        api.post(path + "/secret-id").data().get("secret_id").getAsString());
+        api.get(path + "/role-id").text("role_id"),
+        api.post(path + "/secret-id").text("secret_id"));
   }
 
   /** Creates a user of the userpass method. */

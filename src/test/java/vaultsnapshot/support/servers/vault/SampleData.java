@@ -33,16 +33,12 @@ public final class SampleData {
     String issuer =
         admin
             .post("pki/root/generate/internal", json("{'common_name':'CA','key_type':'ec'}"))
-            .data()
-            .get("certificate")
-            .getAsString();
+            .text("certificate");
     admin.post("pki/roles/server", json("{'allow_any_name':true,'key_type':'ec','max_ttl':'1h'}"));
     return new SampleData(
         admin
             .post("transit/encrypt/payments", json("{'plaintext':'" + PLAINTEXT + "'}"))
-            .data()
-            .get("ciphertext")
-            .getAsString(),
+            .text("ciphertext"),
         issuer);
   }
 
@@ -54,16 +50,9 @@ public final class SampleData {
     assertThat(
             admin
                 .post("transit/decrypt/payments", json("{'ciphertext':'" + ciphertext + "'}"))
-                .data()
-                .get("plaintext")
-                .getAsString())
+                .text("plaintext"))
         .isEqualTo(PLAINTEXT);
-    assertThat(
-            admin
-                .post("pki/issue/server", json("{'common_name':'server'}"))
-                .data()
-                .get("issuing_ca")
-                .getAsString())
+    assertThat(admin.post("pki/issue/server", json("{'common_name':'server'}")).text("issuing_ca"))
         .isEqualTo(issuer);
   }
 }

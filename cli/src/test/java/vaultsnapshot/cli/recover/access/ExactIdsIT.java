@@ -195,9 +195,7 @@ final class ExactIdsIT {
               .admin()
               .withToken(logIn("sam").get("client_token").getAsString())
               .get("identity/oidc/token/team")
-              .data()
-              .get("token")
-              .getAsString();
+              .text("token");
     }
 
     private static void createEngines() {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ final class ChangedAfterPlanIT {
   private static final JsonObject ROOT = json("{'common_name': 'CA', 'key_type': 'ec'}");
 
   @TempDir private static Path folder;
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static BaoApi api;
 
   private final TestCommandLine cli = new TestCommandLine(cluster.variables());
@@ -47,15 +47,10 @@ final class ChangedAfterPlanIT {
     api = cluster.admin();
   }
 
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   @Test
   void newDefaultCaStays() throws IOException {
     api.post("sys/mounts/ca", json("{'type': 'pki'}"));
-    String id = api.post("ca/root/generate/internal", ROOT).data().get("issuer_id").getAsString();
+    String id = api.post("ca/root/generate/internal", ROOT).text("issuer_id");
     api.post("ca/roles/by-id", Json.of("issuer_ref", id));
     takeSnapshot();
     api.delete("ca/root");

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -49,8 +49,8 @@ import vaultsnapshot.support.servers.vault.Product;
 @Tag("both-products")
 final class RecoverDamageIT {
   @TempDir private static Path folder;
-  private static PostgresServer database;
-  private static OperatedCluster vault;
+  @AutoClose private static PostgresServer database;
+  @AutoClose private static OperatedCluster vault;
   private static LocalCluster cluster;
   private static BaoApi admin;
   private static List<String> namespaces;
@@ -160,12 +160,6 @@ final class RecoverDamageIT {
             .call("POST", "auth/userpass/login/ivan", Optional.of(Json.of("password", "CANARY-1")));
       }
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
-    database.close();
   }
 
   @Test
@@ -300,9 +294,7 @@ final class RecoverDamageIT {
   void databaseGivesCredentialsThatWork() {
     admin.get("database/creds/app");
     assertThat(
-            database.accepts(
-                "static",
-                admin.get("database/static-creds/fixed").data().get("password").getAsString()))
+            database.accepts("static", admin.get("database/static-creds/fixed").text("password")))
         .as("rotated")
         .isTrue();
   }
@@ -451,7 +443,7 @@ final class RecoverDamageIT {
   }
 
   private static String id(String kind, String name) {
-    return admin.get("identity/%s/name/%s".formatted(kind, name)).data().get("id").getAsString();
+    return admin.get("identity/%s/name/%s".formatted(kind, name)).text("id");
   }
 
   /** Finds the files that the arguments name in the folder, and agrees to all questions. */

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ final class RecoverEnginesIT {
   private static final String POLICY = "path \"secret/data/app/*\" { capabilities = [\"read\"] }";
 
   @TempDir private static Path folder;
-  private static LocalCluster openBao;
+  @AutoClose private static LocalCluster openBao;
   private static BaoApi api;
 
   private TestCommandLine cli = new TestCommandLine(variables());
@@ -60,11 +60,6 @@ final class RecoverEnginesIT {
   static void start() {
     openBao = LocalCluster.builder().withRawStorage().start();
     api = openBao.admin();
-  }
-
-  @AfterAll
-  static void stop() {
-    openBao.close();
   }
 
   @Test
@@ -132,9 +127,7 @@ final class RecoverEnginesIT {
     api.post(
         type + "/keys/other",
         Json.of("type", type, "exportable", true, "allow_plaintext_backup", true));
-    byte[] exported =
-        Base64.getDecoder()
-            .decode(api.get(type + "/backup/other").data().get("backup").getAsString());
+    byte[] exported = Base64.getDecoder().decode(api.get(type + "/backup/other").text("backup"));
     JsonObject backup = Json.object(new String(exported, StandardCharsets.UTF_8)).orElseThrow();
     JsonObject policy = backup.getAsJsonObject("policy");
     policy.addProperty("exportable", false);
@@ -209,8 +202,7 @@ final class RecoverEnginesIT {
 
     assertThat(plan().fields("expiry/app")).map(FieldDiff::name).contains("delete_version_after");
     assertThat(plan().notes("expiry/app")).contains(SideEffect.DELETED_AFTER.note("2h0m0s"));
-    assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
-        .isEqualTo("0s");
+    assertThat(api.get("expiry/metadata/app").text("delete_version_after")).isEqualTo("0s");
 
     recover("expiry/app", file, "--json");
     assertThat(plan().codes("expiry/app")).contains(Omission.SCHEDULED_DELETION);
@@ -227,7 +219,7 @@ final class RecoverEnginesIT {
     api.post("sys/mounts/pending", json("{'type': 'pki'}"));
     JsonObject key = json("{'key_name': 'ca', 'key_type': 'ec'}");
     api.post("pending/keys/generate/internal", key);
-    String original = api.get("pending/key/ca").data().get("subject_key_id").getAsString();
+    String original = api.get("pending/key/ca").text("subject_key_id");
     String file = snapshot("pending");
     api.delete("pending/key/ca");
     api.post("pending/keys/generate/internal", key);
@@ -236,15 +228,14 @@ final class RecoverEnginesIT {
 
     assertThat(cli.err()).contains("pending/key/ca", "couldn't be given its original name");
     assertThat(api.list("pending/keys"))
-        .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
+        .map(id -> api.get("pending/key/" + id).text("subject_key_id"))
         .hasSize(2)
         .contains(original);
     api.delete("pending/key/ca");
     for (int run = 0; run < 2; run++) {
       assertThat(recover("pending/", file, "yes")).as(cli::err).isZero();
     }
-    assertThat(api.get("pending/key/ca").data().get("subject_key_id").getAsString())
-        .isEqualTo(original);
+    assertThat(api.get("pending/key/ca").text("subject_key_id")).isEqualTo(original);
   }
 
   @Test
@@ -436,7 +427,7 @@ final class RecoverEnginesIT {
     // The table knows this engine, but not a record that a future server might add.
     api.post("sys/mounts/acme", json("{'type': 'pki'}"));
     api.post("acme/root/generate/internal", json("{'common_name': 'CA', 'key_type': 'ec'}"));
-    String uuid = api.get("sys/mounts/acme").data().get("uuid").getAsString();
+    String uuid = api.get("sys/mounts/acme").text("uuid");
     String record = "sys/raw/logical/" + uuid + "/acme/future";
     api.post(record, json("{'value': 'a'}"));
     String file = snapshot("acme");
@@ -537,15 +528,13 @@ final class RecoverEnginesIT {
     JsonObject body =
         Json.of(
             "plaintext", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
-    return api.post(engine + "/encrypt/" + key, body).data().get("ciphertext").getAsString();
+    return api.post(engine + "/encrypt/" + key, body).text("ciphertext");
   }
 
   private static String decrypt(String engine, String key, String ciphertext) {
     JsonObject body = Json.of("ciphertext", ciphertext);
     return new String(
-        Base64.getDecoder()
-            .decode(
-                api.post(engine + "/decrypt/" + key, body).data().get("plaintext").getAsString()),
+        Base64.getDecoder().decode(api.post(engine + "/decrypt/" + key, body).text("plaintext")),
         StandardCharsets.UTF_8);
   }
 
@@ -698,7 +687,7 @@ final class RecoverEnginesIT {
   }
 
   private static String policy(String name) {
-    return api.get(POLICIES + name).data().get("policy").getAsString();
+    return api.get(POLICIES + name).text("policy");
   }
 
   @ParameterizedTest
@@ -912,7 +901,7 @@ final class RecoverEnginesIT {
         .as(cli::err)
         .isZero();
 
-    assertThat(api.get("sys/mounts/host/tune").data().get("description").getAsString()).isEmpty();
+    assertThat(api.get("sys/mounts/host/tune").text("description")).isEmpty();
   }
 
   /** If the first write is refused, OpenBao never stores the salt that it uses from then on. */

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -26,16 +26,11 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 final class KmsSnapshotsIT {
 
   @TempDir private static Path folder;
-  private static KvCluster vault;
+  @AutoClose private static KvCluster vault;
 
   @BeforeAll
   static void start() {
     vault = new KvCluster(folder);
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -34,18 +34,13 @@ import vaultsnapshot.support.shell.Terminal;
 final class PromptsAndOutputIT {
 
   @TempDir private static Path folder;
-  private static KvCluster vault;
+  @AutoClose private static KvCluster vault;
   private static BaoApi api;
 
   @BeforeAll
   static void start() {
     vault = new KvCluster(folder);
     api = vault.admin();
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -45,18 +45,13 @@ final class RecoverSecretsIT {
       new FieldDiff.Sensitive("password", FieldDiff.Edit.CHANGE);
 
   @TempDir private static Path folder;
-  private static KvCluster vault;
+  @AutoClose private static KvCluster vault;
   private static BaoApi api;
 
   @BeforeAll
   static void start() {
     vault = new KvCluster(folder);
     api = vault.admin();
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
   }
 
   /** Each test damages its own secret of the newest snapshot in a bucket. */

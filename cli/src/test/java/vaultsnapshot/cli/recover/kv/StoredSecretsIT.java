@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,18 +45,13 @@ final class StoredSecretsIT {
       List.of("a", "a/b", "team ü/密码", "c?d#e%20", "f'g", "h", "h/i", "j", "k", "l");
 
   @TempDir private static Path folder;
-  private static KvCluster vault;
+  @AutoClose private static KvCluster vault;
   private static BaoApi api;
 
   @BeforeAll
   static void start() {
     vault = new KvCluster(folder);
     api = vault.admin();
-  }
-
-  @AfterAll
-  static void stop() {
-    vault.close();
   }
 
   @Test

@@ -57,7 +57,7 @@ final class OddNamesIT {
   }
 
   private static String create(String kind, JsonObject body) {
-    return vault.admin().post("identity/" + kind, body).data().get("id").getAsString();
+    return vault.admin().post("identity/" + kind, body).text("id");
   }
 
   private static BaoAnswer lookUp(String kind, String name) {

@@ -21,8 +21,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -64,7 +64,7 @@ final class RecoverWholeIT {
       "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
 
   @TempDir private static Path folder;
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static BaoApi api;
   private static Path snapshot;
   private static JsonObject quotaConfig;
@@ -94,11 +94,6 @@ final class RecoverWholeIT {
             "{'rate_limit_exempt_paths': ['sys/health', 'busy/'], 'enable_rate_limit_response_headers': true}"));
     quotaConfig = api.get("sys/quotas/config").data();
     ownLimit = api.get("sys/quotas/rate-limit/busy").data();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @BeforeEach
@@ -221,8 +216,7 @@ final class RecoverWholeIT {
       provider.stop(0);
     }
     assertThat(write.get().isSuccess()).isTrue();
-    assertThat(api.get("auth/jwt/config").data().get("oidc_discovery_url").getAsString())
-        .isEqualTo(address);
+    assertThat(api.get("auth/jwt/config").text("oidc_discovery_url")).isEqualTo(address);
     assertThat(cli.out()).contains("POST auth/jwt/config");
   }
 

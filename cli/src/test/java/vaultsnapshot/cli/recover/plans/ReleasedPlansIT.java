@@ -284,7 +284,7 @@ final class ReleasedPlansIT {
 
       List<String> members =
           Stream.of("stays", "newcomer")
-              .map(name -> root.get("identity/entity/name/" + name).data().get("id").getAsString())
+              .map(name -> root.get("identity/entity/name/" + name).text("id"))
               .toList();
       root.post("identity/group/name/swapped", Json.of("member_entity_ids", members));
       root.post("swapped/db", Json.of("value", "new"));

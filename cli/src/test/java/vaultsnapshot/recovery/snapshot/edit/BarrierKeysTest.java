@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -18,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Production and staging are two recorded clusters. */
 final class BarrierKeysTest {
@@ -88,10 +88,7 @@ final class BarrierKeysTest {
   }
 
   private static OpenSnapshot copy(OpenSnapshot source, OpenSnapshot target) throws IOException {
-    return open(
-        new SnapshotRewriter(source, target, SnapshotRewriter.Purpose.COPY, _ -> Set.of(""))
-            .archive(),
-        target);
+    return open(Rewrites.prepare(source, target, SnapshotRewriter.Purpose.COPY).archive(), target);
   }
 
   private static OpenSnapshot open(RewrittenArchive archive, OpenSnapshot target)

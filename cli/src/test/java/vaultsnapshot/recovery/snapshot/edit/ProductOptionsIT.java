@@ -311,7 +311,11 @@ final class ProductOptionsIT {
   private static RewriteReport move(OpenSnapshot snapshot, Product from) throws IOException {
     Plugin.Catalog plugins = name -> name.equals("secret/agent_registry") ? Set.of() : Set.of("");
     return new SnapshotRewriter(
-            snapshot, ORDINARY.get(other(from)), SnapshotRewriter.Purpose.MOVE, plugins)
+            snapshot,
+            ORDINARY.get(other(from)),
+            SnapshotRewriter.Purpose.MOVE,
+            plugins,
+            Optional.empty())
         .report();
   }
 

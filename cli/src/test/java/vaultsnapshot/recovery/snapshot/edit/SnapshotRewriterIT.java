@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,21 +24,17 @@ import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 import vaultsnapshot.support.snapshots.Verification;
 
 /** A real OpenBao takes a rewritten snapshot of an old HashiCorp Vault. */
 final class SnapshotRewriterIT {
   @TempDir private static Path folder;
-  private static LocalCluster target;
+  @AutoClose private static LocalCluster target;
 
   @BeforeAll
   static void start() {
     target = LocalCluster.start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    target.close();
   }
 
   @Test
@@ -77,11 +71,7 @@ final class SnapshotRewriterIT {
   private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
     try (snapshot;
         target) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-          .archive()
-          .writeTo(out);
-      return out.toByteArray();
+      return Rewrites.archive(snapshot, target, SnapshotRewriter.Purpose.MOVE);
     }
   }
 

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +30,7 @@ import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 final class SnapshotRewriterTest {
   @Test
@@ -99,12 +100,9 @@ final class SnapshotRewriterTest {
     OpenSnapshot target =
         OpenableSnapshots.sealed(OpenableSnapshots.read("awskms.snap"))
             .unseal(OpenableSnapshots::decryptWithKms);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(
-            OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive()
-        .writeTo(out);
-    SealedSnapshot rewritten = OpenableSnapshots.sealed(out.toByteArray());
+    byte[] moved =
+        Rewrites.archive(OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE);
+    SealedSnapshot rewritten = OpenableSnapshots.sealed(moved);
     assertThat(rewritten.sealType()).isEqualTo("awskms");
     assertThat(mounts(rewritten.unseal(OpenableSnapshots::decryptWithKms)))
         .containsExactlyInAnyOrderElementsOf(mounts(OpenableSnapshots.vault()));
@@ -127,9 +125,13 @@ final class SnapshotRewriterTest {
     Plugin.Catalog allButKv = plugin -> plugin.equals("secret/kv") ? Set.of() : Set.of("");
 
     RewriteReport kept =
-        new SnapshotRewriter(with, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+        new SnapshotRewriter(
+                with, without, SnapshotRewriter.Purpose.MOVE, allButKv, Optional.empty())
+            .report();
     RewriteReport lost =
-        new SnapshotRewriter(without, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+        new SnapshotRewriter(
+                without, without, SnapshotRewriter.Purpose.MOVE, allButKv, Optional.empty())
+            .report();
 
     assertThat(kept.leftOut()).isEmpty();
     assertThat(kept.tasks())
@@ -199,11 +201,6 @@ final class SnapshotRewriterTest {
 
   private static OpenSnapshot rewrite(OpenSnapshot snapshot, OpenSnapshot target)
       throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive()
-        .writeTo(out);
-    return OpenableSnapshots.sealed(out.toByteArray())
-        .unseal((keyId, wrappedKey) -> target.sealKeys().aesKey().clone());
+    return Rewrites.open(snapshot, target, SnapshotRewriter.Purpose.MOVE);
   }
 }

@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.ExtraMember;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Each kind of rewrite, with each kind of unknown content on each side. */
 final class UnknownContentTest {
@@ -75,7 +76,6 @@ final class UnknownContentTest {
   }
 
   private static void move(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
-    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive();
+    Rewrites.prepare(snapshot, target, SnapshotRewriter.Purpose.MOVE).archive();
   }
 }

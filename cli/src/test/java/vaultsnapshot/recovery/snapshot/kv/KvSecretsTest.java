@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Compares the secrets in snapshots with recorded responses of the server's API. */
 final class KvSecretsTest {
@@ -249,8 +250,7 @@ final class KvSecretsTest {
       assertThat(RecordCheck.of(snapshot).locked()).isPositive();
       assertThat(RecordCheck.of(snapshot).decrypted()).isGreaterThan(100);
       // Restoring it also reads the engines of the namespaces.
-      new SnapshotRewriter(
-          snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> Set.of(""));
+      Rewrites.prepare(snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY);
     }
   }
 

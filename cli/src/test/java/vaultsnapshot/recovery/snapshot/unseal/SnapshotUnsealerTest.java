@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.support.snapshots.OpenableSnapshots.read;
 import static vaultsnapshot.support.snapshots.OpenableSnapshots.sealed;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Authenticity;
@@ -27,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Which keys the user is asked for, and which doubts are shown. */
 final class SnapshotUnsealerTest {
@@ -109,12 +108,9 @@ final class SnapshotUnsealerTest {
 
   /** Opens the cluster after it got other unseal keys, which leaves its keyring as it is. */
   private OpenSnapshot withShamirSeal(OpenSnapshot cluster) throws Exception {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(
-            cluster, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
-        .archive()
-        .writeTo(out);
-    return unsealer.unseal(sealed(out.toByteArray()), KeyRequest.Owner.RUNNING_CLUSTER);
+    byte[] moved =
+        Rewrites.archive(cluster, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.MOVE);
+    return unsealer.unseal(sealed(moved), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
   /** Returns the cluster after its static seal got another key with another ID. */

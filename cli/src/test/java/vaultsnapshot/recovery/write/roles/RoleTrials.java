@@ -184,7 +184,7 @@ public final class RoleTrials {
   }
 
   private JsonObject read(Role role) {
-    return Json.object(admin.get(role.rawPath()).data().get("value").getAsString()).orElseThrow();
+    return Json.object(admin.get(role.rawPath()).text("value")).orElseThrow();
   }
 
   private void store(Role role, Optional<JsonObject> record) {

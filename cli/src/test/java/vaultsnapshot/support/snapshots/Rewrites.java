@@ -1,0 +1,36 @@
+package vaultsnapshot.support.snapshots;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+
+/** Rewrites snapshots for another cluster, as {@code restore} does. */
+public final class Rewrites {
+  private Rewrites() {}
+
+  /** Prepares a rewrite for a target cluster that has every built-in plugin. */
+  public static SnapshotRewriter prepare(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
+      throws IOException {
+    return new SnapshotRewriter(source, target, purpose, _ -> Set.of(""), Optional.empty());
+  }
+
+  /** Returns the rewritten archive. */
+  public static byte[] archive(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
+      throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    prepare(source, target, purpose).archive().writeTo(out);
+    return out.toByteArray();
+  }
+
+  /** Returns the rewritten archive, decrypted with the target cluster's key. */
+  public static OpenSnapshot open(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
+      throws IOException {
+    return OpenableSnapshots.sealed(archive(source, target, purpose))
+        .unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
+  }
+}
