@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -72,7 +73,8 @@ final class PlanAndApplyIT {
             paths,
             Selection.of(List.of()),
             Optional.empty(),
-            Set.of());
+            Set.of(),
+            SecretChoice.NONE);
     try (OpenSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       RecoverRun.Inputs inputs =

@@ -27,11 +27,6 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Returns a new client for the Region of the secret. The caller must close it. */
-  public static SecretsManagerClient client(String secretId) {
-    return client(secretId, Optional.empty());
-  }
-
   /**
    * Returns a new client for the Region of the secret, which uses {@code endpoint} if that is
    * present. The caller must close the client.

@@ -14,6 +14,7 @@ import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import org.junit.jupiter.api.AutoClose;
@@ -117,7 +118,7 @@ final class SecretStoreTest {
   @Test
   void secretIsReadInItsOwnRegion() {
     String arn = "arn:aws:secretsmanager:us-west-2:123456789012:secret:vault-AbCdEf";
-    try (SecretsManagerClient own = SecretStore.client(arn)) {
+    try (SecretsManagerClient own = SecretStore.client(arn, Optional.empty())) {
       assertThat(own.serviceClientConfiguration().region()).isEqualTo(Region.US_WEST_2);
     }
   }

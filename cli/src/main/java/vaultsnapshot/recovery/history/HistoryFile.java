@@ -2,8 +2,10 @@ package vaultsnapshot.recovery.history;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 
 /**
@@ -63,6 +65,14 @@ public record HistoryFile(
         "",
         state,
         Optional.of(problem));
+  }
+
+  /** Returns the positions of the files whose Raft index is higher than the next newer one's. */
+  public static List<Integer> indexDropsIn(List<HistoryFile> newestFirst) {
+    return IntStream.range(1, newestFirst.size())
+        .filter(i -> newestFirst.get(i - 1).raftIndex() < newestFirst.get(i).raftIndex())
+        .boxed()
+        .toList();
   }
 
   /** Returns whether this is the backup that preceded a restore or a pause. */

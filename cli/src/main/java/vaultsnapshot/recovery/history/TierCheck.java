@@ -49,7 +49,10 @@ final class TierCheck {
             .sorted(HistoryFile.NEWEST_FIRST)
             .toList();
     List<HistoryFile> outside = all.stream().filter(file -> !file.isInTier()).toList();
-    return !outside.isEmpty() && countDrops(all) > countDrops(outside) ? all : List.of();
+    return !outside.isEmpty()
+            && HistoryFile.indexDropsIn(all).size() > HistoryFile.indexDropsIn(outside).size()
+        ? all
+        : List.of();
   }
 
   /** Returns whether a conflict has a current snapshot outside the tiers. */
@@ -83,11 +86,5 @@ final class TierCheck {
             IntStream.rangeClosed(1, SAMPLES).map(step -> SAMPLES - 1 + step * older / SAMPLES))
         .mapToObj(newestFirst::get)
         .toList();
-  }
-
-  private static long countDrops(List<HistoryFile> newestFirst) {
-    return IntStream.range(1, newestFirst.size())
-        .filter(i -> newestFirst.get(i - 1).raftIndex() < newestFirst.get(i).raftIndex())
-        .count();
   }
 }

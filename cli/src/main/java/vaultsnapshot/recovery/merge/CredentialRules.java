@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
@@ -17,7 +16,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * works.
    */
   List<String> lostIn(StoredItem old, StoredItem later) {
-    return mode.revertsRun() && isOidcKey(old) && differ(rulesOf(old).credentials(), old, later)
+    return mode.revertsRun() && isOidcKey(old) && differ(old.rules().credentials(), old, later)
         ? List.of("keys")
         : old.credentialsLostIn(later);
   }
@@ -30,7 +29,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** Returns whether reverting an edit also reverts the item's credentials. */
   boolean revertsEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
     boolean touchedAccount =
-        rulesOf(old).accounts().stream().anyMatch(account -> differ(account.others(), old, to));
+        old.rules().accounts().stream().anyMatch(account -> differ(account.others(), old, to));
     return reverts(item, withoutDestroyedAdditions(old, to, now), now)
         && (touchedAccount || !lostIn(old, to).isEmpty());
   }
@@ -66,8 +65,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * Vault's own account, such as an LDAP bind password, lets nobody log in.
    */
   boolean hasLoginOfRun(StoredItem old, StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(rulesOf(old).credentials());
-    rulesOf(old).accounts().forEach(account -> account.password().forEach(fields::remove));
+    Set<String> fields = new HashSet<>(old.rules().credentials());
+    old.rules().accounts().forEach(account -> account.password().forEach(fields::remove));
     return old.source().isOfAuthMethod()
         && fields.stream()
             .map(List::of)
@@ -85,8 +84,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
 
   /** A key, such as a transit key, is never lost, because the plan renames it. */
   private static boolean wouldLoseNewer(StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(rulesOf(to).credentials());
-    rulesOf(to).accounts().forEach(account -> fields.addAll(account.others()));
+    Set<String> fields = new HashSet<>(to.rules().credentials());
+    to.rules().accounts().forEach(account -> fields.addAll(account.others()));
     return !to.source().type().isKey()
         && (differ(fields, to, now)
             || !to.credentialsLostIn(now).isEmpty()
@@ -94,14 +93,10 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {
-    return !rulesOf(one).differing(fields, one.fields(), other.fields()).isEmpty();
+    return !one.rules().differing(fields, one.fields(), other.fields()).isEmpty();
   }
 
   private static boolean isOidcKey(StoredItem item) {
     return item.source().type().form() == RecordType.Form.OIDC_KEY;
-  }
-
-  private static Fields rulesOf(StoredItem item) {
-    return item.source().type().fields();
   }
 }

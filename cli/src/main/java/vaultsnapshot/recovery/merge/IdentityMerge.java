@@ -41,21 +41,17 @@ public final class IdentityMerge {
     this.mode = mode;
   }
 
+  /** Merges the entities and groups of one {@code identity/} mount. */
+  public static MergedIdentities of(
+      ThreeStates states, MountState mount, UndoSelection selection, IdentityScope scope) {
+    return of(states, mount, selection, scope, Set.of(), Denials.NONE);
+  }
+
   /**
-   * Merges the entities and groups of one {@code identity/} mount.
+   * Also keeps each added entity or group in the groups that give it one of these denials.
    *
    * @param returning the UUIDs of the deleted auth methods that this run recovers
    */
-  public static MergedIdentities of(
-      ThreeStates states,
-      MountState mount,
-      UndoSelection selection,
-      IdentityScope scope,
-      Set<String> returning) {
-    return of(states, mount, selection, scope, returning, Denials.NONE);
-  }
-
-  /** Also keeps each added entity or group in the groups that give it one of these denials. */
   static MergedIdentities of(
       ThreeStates states,
       MountState mount,

@@ -148,11 +148,6 @@ public final class Namespace {
     }
   }
 
-  /** Returns the namespace's path without a trailing slash. The root namespace's path is empty. */
-  public String path() {
-    return path;
-  }
-
   public boolean isOfOpenBao() {
     return ServerVersion.isOpenBao(snapshot.entries().keySet());
   }

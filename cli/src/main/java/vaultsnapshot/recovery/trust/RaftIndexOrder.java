@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.trust;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import vaultsnapshot.recovery.history.HistoryAddress;
 import vaultsnapshot.recovery.history.HistoryFile;
 import vaultsnapshot.recovery.history.Timeline;
@@ -28,11 +27,11 @@ public final class RaftIndexOrder {
         position++) {
       timeline.get(position).filter(HistoryFile::isSelectable).ifPresent(files::add);
     }
-    List<Integer> drops = dropsIn(files);
+    List<Integer> drops = HistoryFile.indexDropsIn(files);
     if (drops.isEmpty() && !files.isEmpty()) {
       // After this cluster's job has stopped, all ten can come from another cluster's tier.
       files = timeline.conflictAbout(files.getFirst());
-      drops = dropsIn(files).stream().limit(1).toList();
+      drops = HistoryFile.indexDropsIn(files).stream().limit(1).toList();
     }
     if (drops.isEmpty()) {
       return new Finding(Result.INDEX_IN_ORDER);
@@ -50,12 +49,5 @@ public final class RaftIndexOrder {
             older.raftIndex(),
             address.text(),
             address.folder()));
-  }
-
-  private static List<Integer> dropsIn(List<HistoryFile> newestFirst) {
-    return IntStream.range(1, newestFirst.size())
-        .filter(i -> newestFirst.get(i - 1).raftIndex() < newestFirst.get(i).raftIndex())
-        .boxed()
-        .toList();
   }
 }

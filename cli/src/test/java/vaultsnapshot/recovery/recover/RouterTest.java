@@ -15,6 +15,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
@@ -102,7 +103,8 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
             Selection.of(List.of(wanted)),
             Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
-            options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of());
+            options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of(),
+            SecretChoice.NONE);
     try {
       return describe(
           new Router(request, new SnapshotMounts(snapshot), new Cluster()).routeOf(wanted));

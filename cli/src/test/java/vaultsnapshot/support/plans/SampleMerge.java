@@ -112,7 +112,7 @@ public final class SampleMerge {
       ClusterState current = forApi(states.now, engine);
       states = new ThreeStates(forApi(states.from, engine), current, current);
     }
-    return IdentityMerge.of(states, engine, selection(options), scope, Set.of());
+    return IdentityMerge.of(states, engine, selection(options), scope);
   }
 
   private static ClusterState forApi(ClusterState state, MountState engine) {

@@ -8,6 +8,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.CheckTexts;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.UrlPaths;
@@ -37,7 +38,6 @@ public record NoteText(
     FullPath item,
     List<FullPath> peers,
     Note note) {
-  private static final int MAX_LISTED = 10;
 
   public NoteText(PlanReport.Operation operation, Suggestions suggest, FullPath item, Note note) {
     this(operation, suggest, item, List.of(item), note);
@@ -150,17 +150,11 @@ public record NoteText(
   }
 
   String firstValues() {
-    return firstOf(note.values().stream().map(SafeText::word).toList());
+    return Problems.firstOf(note.values().stream().map(SafeText::word).toList(), ", ");
   }
 
   String firstPaths() {
-    return firstOf(note.paths().stream().map(suggest::path).toList());
-  }
-
-  private static String firstOf(List<String> words) {
-    String first = words.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
-    int others = words.size() - MAX_LISTED;
-    return others <= 0 ? first : "%s (and %d more)".formatted(first, others);
+    return Problems.firstOf(note.paths().stream().map(suggest::path).toList(), ", ");
   }
 
   /**

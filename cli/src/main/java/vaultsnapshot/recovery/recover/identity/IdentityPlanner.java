@@ -224,8 +224,7 @@ public final class IdentityPlanner {
               statesWith(current, scope),
               mount,
               selectionWithout(blocked.keySet(), refused, withheld),
-              scope,
-              Set.of());
+              scope);
       Map<String, Leftover> conflicts = new HashMap<>();
       merged.merge().leftovers().stream()
           .filter(leftover ->

@@ -26,16 +26,6 @@ public record RecoveryRequest(
     Set<Permission> permissions,
     SecretChoice choice) {
 
-  public RecoveryRequest(
-      DataApi api,
-      Selection selection,
-      Selection typed,
-      Selection oldCredentials,
-      Optional<Long> version,
-      Set<Permission> permissions) {
-    this(api, selection, typed, oldCredentials, version, permissions, SecretChoice.NONE);
-  }
-
   /** An option by which the user allows {@code recover} to do more than it does by default. */
   public enum Permission {
     /** Overwrite current values, even if that destroys them. */

@@ -80,12 +80,6 @@ public final class SnapshotRewriter {
     ISOLATED
   }
 
-  public SnapshotRewriter(
-      OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
-      throws IOException {
-    this(snapshot, target, purpose, plugins, Optional.empty());
-  }
-
   /**
    * Works out how the snapshot must change for the target cluster. Nothing is written yet.
    *

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.snapshot.items;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -11,8 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -201,8 +199,9 @@ public final class ItemPart {
     String name = source.name().substring(source.name().indexOf('/') + 1);
     return Json.text(fields, "hmac_key")
         .filter(key -> type.form() == Form.APP_ROLE && !key.isEmpty())
-        .map(key ->
-            source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
+        .map(
+            key -> HexFormat.of().formatHex(Sha256.hmac(key.getBytes(UTF_8), name.getBytes(UTF_8))))
+        .map(hash -> source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hash + "/");
   }
 
   /**
@@ -220,15 +219,5 @@ public final class ItemPart {
   /** Returns whether this AppRole secret ID was issued before {@code time}. */
   public boolean wasIssuedBefore(Instant time) {
     return Json.text(fields, "creation_time").map(Instant::parse).filter(time::isAfter).isPresent();
-  }
-
-  private static String hmac(String key, String text) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
-      return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Every Java platform has HMAC-SHA256", impossible);
-    }
   }
 }

@@ -104,7 +104,7 @@ public final class StoredItem {
    * that {@link #fields} returns.
    */
   public StoredItem withFields(JsonObject fields) {
-    byte[] content = source().type().fields().unflatten(fields).toString().getBytes(UTF_8);
+    byte[] content = rules().unflatten(fields).toString().getBytes(UTF_8);
     StoredItem copy = of(source(), content, first.takenAt());
     records.forEach(copy.records::putIfAbsent);
     copy.companions.putAll(companions);
@@ -227,6 +227,11 @@ public final class StoredItem {
   /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
   public Optional<ItemPart> main() {
     return main;
+  }
+
+  /** Returns how the fields of this type of item are compared and stored. */
+  public Fields rules() {
+    return source().type().fields();
   }
 
   /** Returns the fields of the item's main record, in the flattened form that comparisons use. */

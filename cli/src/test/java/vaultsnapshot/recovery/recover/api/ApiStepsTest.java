@@ -37,6 +37,7 @@ import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.Decision.Action;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -171,7 +172,8 @@ final class ApiStepsTest {
             selection,
             Selection.of(List.of()),
             Optional.empty(),
-            overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
+            overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of(),
+            SecretChoice.NONE);
 
     Findings findings = new Findings(request, PathsLeftOut.NOTHING, () -> {});
     readItems(selection, (item, compare) -> findings.compare(item, compare, selection.names(item)));

@@ -53,7 +53,13 @@ final class SelectionTest {
   private Findings newFindings() {
     RecoveryRequest request =
         new RecoveryRequest(
-            null, selection, selection, Selection.of(List.of()), Optional.empty(), Set.of());
+            null,
+            selection,
+            selection,
+            Selection.of(List.of()),
+            Optional.empty(),
+            Set.of(),
+            SecretChoice.NONE);
     return new Findings(request, PathsLeftOut.NOTHING, () -> {});
   }
 }
