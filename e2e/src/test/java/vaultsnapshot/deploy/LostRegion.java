@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import vaultsnapshot.stack.samconfig.SamConfig;
 import vaultsnapshot.support.manual.Page;
-import vaultsnapshot.support.servers.vault.ClusterKeys;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
@@ -35,12 +33,8 @@ final class LostRegion {
     SamConfig.read(samConfig).withParameter("RetentionDays", RETENTION).write();
     newCluster.ca().writePem(saved.resolve("vault-ca.pem"));
     Files.writeString(saved.resolve("token"), newCluster.keys().rootToken());
-    Files.write(saved.resolve("old-keys"), quorum(lost.keys()));
-    Files.write(saved.resolve("new-keys"), quorum(newCluster.keys()));
-  }
-
-  private static List<String> quorum(ClusterKeys keys) {
-    return keys.quorum();
+    Files.write(saved.resolve("old-keys"), lost.keys().quorum());
+    Files.write(saved.resolve("new-keys"), newCluster.keys().quorum());
   }
 
   /** Runs only the restore of "Cluster lost". The drill follows that whole page. */

@@ -19,6 +19,7 @@ import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.ClusterBuilder;
 import vaultsnapshot.support.servers.vault.KvStore;
 import vaultsnapshot.support.servers.vault.Product;
 
@@ -86,10 +87,7 @@ final class RootTokenLostIT {
 
   private void configure(JsonObject node) {
     String[] setting = page.inlineCode(IS_VAULT ? "enable_" : "disable_").split(" = ", 2);
-    JsonObject block =
-        IS_VAULT
-            ? node
-            : node.getAsJsonArray("listener").get(0).getAsJsonObject().getAsJsonObject("tcp");
+    JsonObject block = IS_VAULT ? node : ClusterBuilder.listenerOf(node);
     block.remove(setting[0]);
     if (hasSetting) {
       block.add(setting[0], JsonParser.parseString(setting[1]));

@@ -22,6 +22,7 @@ import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoSetup;
+import vaultsnapshot.support.servers.vault.ClusterBuilder;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A listener that demands a client certificate, whatever the login method is. */
@@ -45,8 +46,7 @@ final class ClientCertificateIT {
   }
 
   private static void demandClientCertificate(JsonObject node) {
-    JsonObject listener =
-        node.getAsJsonArray("listener").get(0).getAsJsonObject().getAsJsonObject("tcp");
+    JsonObject listener = ClusterBuilder.listenerOf(node);
     listener.addProperty("tls_require_and_verify_client_cert", "true");
     Path ca = Path.of(listener.get("tls_cert_file").getAsString()).resolveSibling("ca.pem");
     Path clientCas = ca.resolveSibling("client-cas.pem");

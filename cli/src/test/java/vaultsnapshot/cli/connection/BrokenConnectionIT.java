@@ -174,11 +174,7 @@ final class BrokenConnectionIT {
   void uploadThatOutlastsTheWriteTimeoutIsNotCalledUnchanged() {
     LocalCluster cluster =
         LocalCluster.builder()
-            .configure(node ->
-                Json.objects(node, "listener")
-                    .getFirst()
-                    .getAsJsonObject("tcp")
-                    .addProperty("http_write_timeout", "4s"))
+            .configureListener(listener -> listener.addProperty("http_write_timeout", "4s"))
             .start();
     try (OperatedCluster hasty = new OperatedCluster(cluster);
         Relay link = Relay.to(cluster.leader().address())) {

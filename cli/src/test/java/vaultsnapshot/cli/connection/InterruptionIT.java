@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -79,7 +78,7 @@ final class InterruptionIT {
     result.assertExitCode(INTERRUPTED);
     assertThat(result.err()).contains("Nothing was stored");
     assertThat(uploads()).isZero();
-    assertThat(keys()).isEmpty();
+    assertThat(LocalAws.shared().keys(bucket)).isEmpty();
   }
 
   @Test
@@ -183,10 +182,6 @@ final class InterruptionIT {
 
   private int uploads() {
     return s3().listMultipartUploads(request -> request.bucket(bucket)).uploads().size();
-  }
-
-  private List<String> keys() {
-    return LocalAws.shared().keys(bucket);
   }
 
   private static S3Client s3() {

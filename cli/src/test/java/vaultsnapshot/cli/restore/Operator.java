@@ -39,7 +39,7 @@ record Operator(LocalCluster cluster, Path folder) {
   /** Runs a confirmed command in the test's JVM. Its backup goes into the folder. */
   Result confirmed(List<String> input, String... arguments) {
     TestCommandLine cli = new TestCommandLine(variables()).in(folder);
-    return new Result(cli.run(input, withConfirmation(arguments)), cli.out(), cli.err());
+    return cli.answer(input, withConfirmation(arguments));
   }
 
   private static String[] withConfirmation(String... arguments) {

@@ -207,10 +207,7 @@ final class RestoreOutcomeIT {
 
   /** Widens the default policy, because a cluster with another policy isn't new. */
   private void useNewToken(OperatedCluster target, String type) {
-    new BaoSetup(target.admin())
-        .policy(
-            "default",
-            "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    new BaoSetup(target.admin()).policy("default", BaoSetup.ALL_RIGHTS);
     variables.put(
         "VAULT_TOKEN",
         target.admin().createToken(Json.of("type", type, "policies", List.of("default"))));

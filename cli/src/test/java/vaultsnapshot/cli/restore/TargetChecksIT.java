@@ -270,7 +270,7 @@ final class TargetChecksIT {
     try (LocalCluster target = LocalCluster.builder().product(Product.OPENBAO).nodes(2).start()) {
       String nonVoter = demoteStandby(target);
       List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
-      keys.addAll(unsealKeys(target));
+      keys.addAll(target.keys().quorum());
 
       cli(target, Map.of())
           .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString()))
@@ -375,7 +375,7 @@ final class TargetChecksIT {
 
   private static Result rewritten(LocalCluster target, String snapshot) {
     return cli(target, transit())
-        .answer(unsealKeys(openBao), "restore", snapshot, "--move", "--dry-run");
+        .answer(openBao.keys().quorum(), "restore", snapshot, "--move", "--dry-run");
   }
 
   private static Result pause(Map<String, String> variables, String... what) {
@@ -389,7 +389,7 @@ final class TargetChecksIT {
 
   private static Result open(Path program, LocalCluster source, String snapshot) {
     return CommandLineProcess.withServer(program, folder, cli(source, transit()).variables())
-        .answer(unsealKeys(openBao), "open", snapshot, "--", "true");
+        .answer(openBao.keys().quorum(), "open", snapshot, "--", "true");
   }
 
   private static String[] move(String snapshot) {
@@ -452,10 +452,6 @@ final class TargetChecksIT {
 
   private static String snapshot(LocalCluster cluster, String name) {
     return cluster.admin().snapshot(folder.resolve(name + ".snap")).toString();
-  }
-
-  private static List<String> unsealKeys(LocalCluster cluster) {
-    return cluster.keys().quorum();
   }
 
   private static void assertRefused(Result result, String reason) {

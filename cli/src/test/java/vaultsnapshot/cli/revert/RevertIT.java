@@ -328,7 +328,7 @@ final class RevertIT {
 
   @Test
   void recoveredEntityLeavesTheGroupsThatDenyNothing() {
-    new BaoSetup(vault.admin()).policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
     vault.write("auth/userpass/users/leaver", "{'password':'p'}");
     String id = vault.identity("entity", "leaver", "{'policies':'narrow'}");
     vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "leaver");
@@ -356,7 +356,7 @@ final class RevertIT {
 
   @Test
   void recreatedEntityKeepsTheDenialOfARecreatedAncestorGroup() {
-    new BaoSetup(vault.admin()).policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
     vault.write("auth/userpass/users/nested", "{'password':'p'}");
     String id = vault.identity("entity", "nested", "{'policies':'narrow'}");
     vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "nested");
@@ -556,11 +556,7 @@ final class RevertIT {
     Buckets.put(variables, key, Path.of(snapshot), vault.clusterId());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("blind"));
     TestCommandLine cli = TestCommandLine.onTerminal(variables);
-    Result run =
-        new Result(
-            cli.run(List.of("y"), "recover", "secret/held", "--snapshot", key),
-            cli.out(),
-            cli.err());
+    Result run = cli.answer(List.of("y"), "recover", "secret/held", "--snapshot", key);
     assertThat(run.assertExitCode(0).output())
         .contains("It was chosen by date")
         .doesNotContain("stays in its history");
@@ -711,7 +707,7 @@ final class RevertIT {
     vault.enable("issuing", "pki");
     vault.write("issuing/roles/web", "{}");
     vault.identity("group", "denied", "{}");
-    new BaoSetup(vault.admin()).policy("denying", "path \"a\" { capabilities = [\"deny\"] }");
+    vault.policy("denying", "path \"a\" { capabilities = [\"deny\"] }");
     String[] paths = {
       "issuing/roles/web", "identity/group/name/denied", "sys/policies/acl/denying"
     };

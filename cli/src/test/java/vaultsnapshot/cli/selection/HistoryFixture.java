@@ -110,7 +110,7 @@ abstract class HistoryFixture {
   Result runPlain(int exitCode, List<String> input, String... arguments) {
     variables.putAll(bucket.environment(folder));
     TestCommandLine cli = new TestCommandLine(variables);
-    Result result = new Result(cli.run(input, arguments), cli.out(), cli.err());
+    Result result = cli.answer(input, arguments);
     assertThat(result.err()).doesNotContain("Internal error");
     if (exitCode >= 0) {
       result.assertExitCode(exitCode);

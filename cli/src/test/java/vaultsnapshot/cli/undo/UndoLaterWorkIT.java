@@ -29,6 +29,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalNode;
 
 /**
@@ -44,9 +45,7 @@ final class UndoLaterWorkIT {
     vault = new OperatedCluster(1);
     vault.enable("auth/approle", "approle");
     vault.enable("auth/userpass", "userpass");
-    vault.write(
-        "sys/policies/acl/all",
-        "{'policy':'path \"*\" { capabilities = [\"create\",\"read\",\"update\",\"delete\",\"list\",\"sudo\"] }'}");
+    vault.policy("all", BaoSetup.ALL_RIGHTS);
   }
 
   /** Returns the snapshots before and after an incident, and then the options. */

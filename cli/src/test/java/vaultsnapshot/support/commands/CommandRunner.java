@@ -41,6 +41,6 @@ public record CommandRunner(Map<String, String> variables, InstantSource clock) 
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(variables);
     TestCommandLine cli = new TestCommandLine(all).at(clock);
-    return new Result(cli.run(lines, arguments), cli.out(), cli.err());
+    return cli.answer(lines, arguments);
   }
 }

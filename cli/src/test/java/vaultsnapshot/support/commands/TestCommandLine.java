@@ -19,6 +19,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -104,6 +105,11 @@ public final class TestCommandLine {
     Stream.of(StageTexts.stage(stage), PauseProgress.text(stage))
         .distinct()
         .forEach(text -> when(text, action));
+  }
+
+  /** Runs a command with these lines on standard input, and returns its exit code and output. */
+  public Result answer(List<String> lines, String... arguments) {
+    return new Result(run(lines, arguments), out(), err());
   }
 
   /** Runs a command with these lines on standard input, and returns its exit code. */

@@ -20,6 +20,7 @@ import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.ClusterBuilder;
 import vaultsnapshot.support.servers.vault.ClusterKeys;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
@@ -73,10 +74,7 @@ public final class KeyedCluster implements AutoCloseable {
       node.add("enable_unauthenticated_access", JsonParser.parseString("[\"generate-root\"]"));
     } else {
       node.addProperty("unsafe_allow_api_audit_creation", true);
-      node.getAsJsonArray("listener")
-          .get(0)
-          .getAsJsonObject()
-          .getAsJsonObject("tcp")
+      ClusterBuilder.listenerOf(node)
           .addProperty("disable_unauthed_generate_root_endpoints", false);
     }
   }

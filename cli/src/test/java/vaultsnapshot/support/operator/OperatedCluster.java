@@ -33,6 +33,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.simulation.AdviceJudge;
 import vaultsnapshot.support.simulation.ClusterView;
@@ -115,6 +116,11 @@ public final class OperatedCluster implements AutoCloseable {
       write((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "{'type':'%s'}", type);
     }
     return read((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "accessor");
+  }
+
+  /** Creates or replaces an ACL policy. */
+  public void policy(String name, String hcl) {
+    new BaoSetup(admin()).policy(name, hcl);
   }
 
   /** Leaves the pause that a killed command leaves. */
@@ -287,9 +293,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
     cli.in(folder.folder("working directory"));
-    int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
-
-    return new Result(exitCode, cli.out(), cli.err());
+    return cli.answer(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
   }
 
   /** Runs a printed command with the variables that precede it, and with more options. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.ClusterBuilder;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /**
@@ -191,10 +192,6 @@ public final class GrowthBench {
   }
 
   private static void allowLargeGroups(JsonObject node) {
-    node.getAsJsonArray("listener")
-        .get(0)
-        .getAsJsonObject()
-        .getAsJsonObject("tcp")
-        .addProperty("max_request_json_strings", 100_000);
+    ClusterBuilder.listenerOf(node).addProperty("max_request_json_strings", 100_000);
   }
 }

@@ -13,6 +13,10 @@ public final class BaoSetup {
   /** The name of the policy that {@link #snapshotPolicy()} creates. */
   public static final String SNAPSHOT_POLICY = "snapshot";
 
+  /** An administrator's policy. */
+  public static final String ALL_RIGHTS =
+      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+
   private static final Gson GSON = new Gson();
 
   private final BaoApi api;

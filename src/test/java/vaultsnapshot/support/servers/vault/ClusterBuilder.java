@@ -61,6 +61,16 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /** Changes the settings of each node's TCP listener. */
+  public ClusterBuilder configureListener(Consumer<JsonObject> change) {
+    return configure(node -> change.accept(listenerOf(node)));
+  }
+
+  /** Returns the settings of the TCP listener in a node's configuration. */
+  public static JsonObject listenerOf(JsonObject node) {
+    return node.getAsJsonArray("listener").get(0).getAsJsonObject().getAsJsonObject("tcp");
+  }
+
   /** Lets all nodes report this address as their own. */
   public ClusterBuilder advertising(URI address) {
     return configure(node -> node.addProperty("api_addr", address.toString()));

@@ -23,6 +23,7 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** What the plans say about access, and what {@code undo} keeps so that nobody gets in. */
 @Tag("both-products")
@@ -344,9 +345,7 @@ final class AccessIT {
 
   @Test
   void restoreSaysThatItEndsTheOwnRenewedToken() {
-    vault.write(
-        "sys/policies/acl/all",
-        "{'policy':'path \"*\" { capabilities = [\"create\",\"read\",\"update\",\"delete\",\"list\",\"sudo\"] }'}");
+    vault.policy("all", BaoSetup.ALL_RIGHTS);
     List<String> tokens =
         Stream.of("8s", "1h")
             .map(ttl -> vault.admin().createToken(Json.of("policies", List.of("all"), "ttl", ttl)))

@@ -35,6 +35,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.LocalIssuer;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.shell.Terminal;
 
 /** What comes back in a pause keeps its IDs, and no run breaks what works. Logins judge that. */
@@ -555,9 +556,7 @@ final class ExactIdsIT {
 
   @Test
   void commandDoesNotLockItselfOut() {
-    vault.write(
-        "sys/policies/acl/admin",
-        "{'policy':'path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }'}");
+    vault.policy("admin", BaoSetup.ALL_RIGHTS);
     String operator = person("operator", "{}");
     vault.identity("group", "operators", "{'policies':'admin'}");
     vault.identity("entity", "gone", "{}");

@@ -14,7 +14,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** Recovers logins whose entities were deleted with them. */
 @Tag("both-products")
@@ -31,7 +30,7 @@ final class MissingRestrictionsIT {
     vault = new OperatedCluster(1);
     vault.enable("auth/userpass", "userpass");
     vault.enable("auth/approle", "approle");
-    new BaoSetup(vault.admin()).policy("no-hr", "path \"hr/*\" { capabilities = [\"deny\"] }");
+    vault.policy("no-hr", "path \"hr/*\" { capabilities = [\"deny\"] }");
     addUser("Disabled", "{'disabled':true}");
     addUser("plain", "{'policies':'default'}");
     addUser("kept", "{'disabled':true}");

@@ -19,7 +19,6 @@ import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** Both commands revert roles through the API. {@code EachFieldIT} compares the stored records. */
 @Tag("both-products")
@@ -110,10 +109,9 @@ final class RolesWithoutPauseIT {
 
   @Test
   void tokenThatCannotWriteTheRoleKeepsThePause() {
-    new BaoSetup(vault.admin())
-        .policy(
-            "operator",
-            "path \"sys/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    vault.policy(
+        "operator",
+        "path \"sys/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
     String token = vault.admin().createToken("operator");
 
     assertThat(

@@ -21,7 +21,6 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /**
  * Pastes what the commands suggest, and judges by reads and logins. The backups are from five hours
@@ -220,7 +219,7 @@ final class AdviceIT {
   void disabledMountInANamespaceNeedsNoRightsOnTheWholeNamespace() {
     Map<String, Set<String>> rules =
         new HashMap<>(RequiredCapabilities.PAUSE.rulesIn("team/", List.of("gone/")));
-    new BaoSetup(vault.admin()).policy("operator", RequiredCapabilities.policy(rules));
+    vault.policy("operator", RequiredCapabilities.policy(rules));
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("operator"));
     TestCommandLine cli = new TestCommandLine(variables);

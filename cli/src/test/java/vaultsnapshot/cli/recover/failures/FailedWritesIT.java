@@ -35,13 +35,13 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
 @Tag("both-products")
 final class FailedWritesIT {
-  private static final String ADMIN =
-      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+  private static final String ADMIN = BaoSetup.ALL_RIGHTS;
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static FaultyConnection connection;
   private static String accessor;

@@ -19,7 +19,6 @@ import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /**
  * The first obvious command repairs each of these incidents, although three backups have run since.
@@ -48,7 +47,7 @@ final class EverydayIncidentsIT {
     cluster.backUpUntil(3);
 
     vault.delete("sys/policies/acl/reader");
-    new BaoSetup(vault.admin()).policy("renamed", READER);
+    vault.policy("renamed", READER);
     vault.write("sys/mounts/plain/tune", "{'options':{'version':'2'}}");
     Waiting.until("the upgrade", Duration.ofSeconds(30), () -> vault.has("plain/data/db"));
     vault.delete("before/a", "before/b");
@@ -94,7 +93,7 @@ final class EverydayIncidentsIT {
   private static void createIntactSecrets() {
     cluster.put("intact", "retired");
     cluster.put("intact", "right");
-    new BaoSetup(vault.admin()).policy("reader", READER);
+    vault.policy("reader", READER);
     Map.of("plain", "kv1", "expiring", "kv2").forEach(vault::enable);
     vault.write("plain/db", "{'value':'right'}");
     vault.write("expiring/data/db", "{'data':{'value':'right'}}");

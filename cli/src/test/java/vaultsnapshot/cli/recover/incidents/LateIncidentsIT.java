@@ -24,7 +24,6 @@ import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.backends.PostgresServer;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.DynamicUsers;
 
 /**
@@ -97,8 +96,7 @@ final class LateIncidentsIT {
                 .split(" "))
         .forEach(name -> cluster.put(name, "right"));
     vault.write("plain/job", "{'value':'right'}");
-    new BaoSetup(vault.admin())
-        .policy("search", "path \"secret/data/web/*\" { capabilities = [\"read\"] }");
+    vault.policy("search", "path \"secret/data/web/*\" { capabilities = [\"read\"] }");
     vault.enable("auth/people", "userpass");
     vault.write("auth/people/users/bob", "{'password':'right','token_policies':'search'}");
     vault.write("auth/people/users/ann", "{'password':'right'}");

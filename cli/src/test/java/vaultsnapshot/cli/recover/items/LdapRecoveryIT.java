@@ -19,7 +19,6 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
 import vaultsnapshot.support.servers.backends.LdapServer;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 
@@ -167,14 +166,13 @@ final class LdapRecoveryIT {
   }
 
   private static TestCommandLine operator(String capabilitiesInAuth) {
-    new BaoSetup(vault.admin())
-        .policy(
-            "operator",
-            """
-            path "sys/*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
-            path "auth/*" { capabilities = [%s] }
-            """
-                .formatted(capabilitiesInAuth));
+    vault.policy(
+        "operator",
+        """
+        path "sys/*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
+        path "auth/*" { capabilities = [%s] }
+        """
+            .formatted(capabilitiesInAuth));
     return vault.withToken(vault.logInWithPolicy("operator"));
   }
 

@@ -39,7 +39,6 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** What {@code --field} and {@code --live-version} write, save and refuse. */
@@ -80,7 +79,7 @@ final class ChosenFieldsIT {
 
   private static Result withoutKeys(String command) {
     TestCommandLine cli = new TestCommandLine(vault.variables());
-    return new Result(cli.run(List.of(), command.split(" ")), cli.out(), cli.err());
+    return cli.answer(List.of(), command.split(" "));
   }
 
   @ParameterizedTest
@@ -233,10 +232,9 @@ final class ChosenFieldsIT {
   @Test
   void unreadableValueIsRefused() {
     String command = overwrite("denied", false) + " --yes";
-    new BaoSetup(vault.admin())
-        .policy(
-            "blind",
-            "path \"secret/data/*\" { capabilities = [\"update\"] }\npath \"secret/metadata/*\" { capabilities = [\"read\"] }");
+    vault.policy(
+        "blind",
+        "path \"secret/data/*\" { capabilities = [\"update\"] }\npath \"secret/metadata/*\" { capabilities = [\"read\"] }");
     assertThat(
             vault
                 .run(vault.withToken(vault.logInWithPolicy("blind")), List.of(), command.split(" "))

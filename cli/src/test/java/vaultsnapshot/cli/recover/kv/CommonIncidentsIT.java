@@ -25,7 +25,6 @@ import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.KvEngines;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.aws.LocalAws;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A deleted or overwritten KV v2 secret takes one command. Each test damages its own secrets. */
@@ -153,9 +152,8 @@ final class CommonIncidentsIT {
   @Test
   void limitedTokenNeedsTheRightHostButNoUndelete() {
     vault.delete("kv/data/limited");
-    new BaoSetup(vault.admin())
-        .policy(
-            "app",
+    vault.policy(
+        "app",
 """
 path "kv/data/*" { capabilities = ["read", "update"] }
 path "kv/metadata/*" { capabilities = ["read"] }\
@@ -263,8 +261,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
   private static Result atTerminal(
       Map<String, String> environment, String command, String... answers) {
     TestCommandLine terminal = TestCommandLine.onTerminal(environment);
-    return new Result(
-        terminal.run(List.of(answers), command.split(" ")), terminal.out(), terminal.err());
+    return terminal.answer(List.of(answers), command.split(" "));
   }
 
   private static String keys() {

@@ -30,7 +30,6 @@ import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** Repairs secrets with both good and bad edits, before and after the next backup. */
 @Tag("both-products")
@@ -159,9 +158,7 @@ final class FieldsAndVersionsIT {
             .flatMap(answer -> answer.equals(KEYS) ? vault.keys().stream() : Stream.of(answer))
             .toList();
     String screen =
-        new Result(cli.run(lines, arguments.toArray(String[]::new)), cli.out(), cli.err())
-            .assertExitCode(exitCode)
-            .output();
+        cli.answer(lines, arguments.toArray(String[]::new)).assertExitCode(exitCode).output();
     assertThat(screen).doesNotContain("VALUE");
     return screen.replaceAll("\u001b\\[[\\d;]*[A-Za-z]", "");
   }
@@ -491,8 +488,7 @@ final class FieldsAndVersionsIT {
 
   @Test
   void tokenWithoutTheDefaultPolicyCanChooseAVersion() {
-    new BaoSetup(vault.admin())
-        .policy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
+    vault.policy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
     JsonObject request = Json.of("policies", List.of("secrets"), "no_default_policy", true);
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.admin().createToken(request));

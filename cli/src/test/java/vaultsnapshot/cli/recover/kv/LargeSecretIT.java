@@ -32,7 +32,11 @@ final class LargeSecretIT {
   /** The commands are refused with the default limit. The tests repeat them with a higher one. */
   @BeforeAll
   static void loseTheSecrets() {
-    vault = new OperatedCluster(LocalCluster.builder().configure(LargeSecretIT::addLimits).start());
+    vault =
+        new OperatedCluster(
+            LocalCluster.builder()
+                .configureListener(listener -> listener.asMap().putAll(LIMITS.asMap()))
+                .start());
     vault.enable("kv", "kv2");
     // Errors must not quote the values, and these are parts of OpenBao's error.
     IntStream.range(0, 600).forEach(i -> VALUE.addProperty("field" + i, i % 2 == 0 ? "e" : "of"));
@@ -48,11 +52,6 @@ final class LargeSecretIT {
     refusedRecover = recover();
     refusedUndo = undo();
     restartWith(Optional.of(2_000));
-  }
-
-  private static void addLimits(JsonObject configuration) {
-    JsonObject listener = Json.objects(configuration, "listener").getFirst();
-    listener.getAsJsonObject("tcp").asMap().putAll(LIMITS.asMap());
   }
 
   private static void restartWith(Optional<Integer> limit) {

@@ -224,13 +224,12 @@ final class BusyPauseIT {
   }
 
   private static TestCommandLine withoutMetrics() {
-    new BaoSetup(vault.admin())
-        .policy(
-            "no-metrics",
-            """
-            path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
-            path "sys/metrics" { capabilities = ["deny"] }
-            """);
+    vault.policy(
+        "no-metrics",
+        """
+        path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
+        path "sys/metrics" { capabilities = ["deny"] }
+        """);
     return vault.withToken(
         vault.admin().createToken(Json.of("ttl", "1h", "policies", "no-metrics")));
   }

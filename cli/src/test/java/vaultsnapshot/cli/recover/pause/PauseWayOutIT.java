@@ -28,7 +28,6 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** Colleagues write quotas during a pause, and after its command was killed. */
@@ -67,7 +66,7 @@ final class PauseWayOutIT {
 
   private static Result endPause() {
     TestCommandLine cli = new TestCommandLine(vault.variables());
-    return new Result(cli.run(List.of(), "end-pause", "--yes"), cli.out(), cli.err());
+    return cli.answer(List.of(), "end-pause", "--yes");
   }
 
   @Test
@@ -131,10 +130,9 @@ final class PauseWayOutIT {
   void pauseEndsWithOneLoginFromAnotherMachine(String token, int exitCode, int machine)
       throws Exception {
     Machine.assumeLinux("several loopback addresses");
-    new BaoSetup(vault.admin())
-        .policy(
-            "quotas",
-            "path \"sys/quotas/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    vault.policy(
+        "quotas",
+        "path \"sys/quotas/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
     vault.write(USER, "{'password':'secret','token_policies':'quotas'}");
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.put("VAULT_TOKEN", token);
@@ -162,14 +160,13 @@ final class PauseWayOutIT {
   @ValueSource(strings = {CONFIG, LIMITS + "/all"})
   void administratorsEndPauseIsSuggestedForWhatATokenCantReset(String readOnly) throws Exception {
     vault.write(LIMITS + "/all", "{'rate':5000}");
-    new BaoSetup(vault.admin())
-        .policy(
-            "partial",
-            """
-            path "sys/quotas/*" { capabilities = ["create", "read", "update", "delete", "list"] }
-            path "%s" { capabilities = ["read"] }
-            """
-                .formatted(readOnly));
+    vault.policy(
+        "partial",
+        """
+        path "sys/quotas/*" { capabilities = ["create", "read", "update", "delete", "list"] }
+        path "%s" { capabilities = ["read"] }
+        """
+            .formatted(readOnly));
     BaoAnswer created = vault.admin().post("auth/token/create", json("{'policies':['partial']}"));
     TestCommandLine cli = vault.withToken(created.token());
     vault.leavePause();

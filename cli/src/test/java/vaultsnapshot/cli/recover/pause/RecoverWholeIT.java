@@ -60,8 +60,7 @@ import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Brings an auth method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {
-  private static final String ADMIN =
-      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+  private static final String ADMIN = BaoSetup.ALL_RIGHTS;
 
   @TempDir private static Path folder;
   @AutoClose private static LocalCluster cluster;
@@ -269,7 +268,7 @@ final class RecoverWholeIT {
     }
 
     private static Result run(List<String> answers, String... arguments) {
-      return new Result(colleague.run(answers, arguments), colleague.out(), colleague.err());
+      return colleague.answer(answers, arguments);
     }
 
     private static String[] restore() {

@@ -33,11 +33,7 @@ final class SlowUploadIT {
     vault =
         new OperatedCluster(
             LocalCluster.builder()
-                .configure(node ->
-                    Json.objects(node, "listener")
-                        .getFirst()
-                        .getAsJsonObject("tcp")
-                        .addProperty("http_read_timeout", "2s"))
+                .configureListener(listener -> listener.addProperty("http_read_timeout", "2s"))
                 .start());
     link = new SlowLink(vault.cluster().leader().address(), SlowLink.VPN_ROUND_TRIP);
     vault.enable("large", "kv");

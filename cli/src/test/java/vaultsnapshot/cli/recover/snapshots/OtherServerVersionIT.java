@@ -22,7 +22,6 @@ import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.ExtraMember;
@@ -86,13 +85,12 @@ final class OtherServerVersionIT {
     addUser("five");
     String older = vault.snapshot();
     vault.delete("auth/five/users/five");
-    new BaoSetup(vault.admin())
-        .policy(
-            "blind",
-            """
-            path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
-            path "auth/five/*" { capabilities = ["deny"] }
-            """);
+    vault.policy(
+        "blind",
+        """
+        path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
+        path "auth/five/*" { capabilities = ["deny"] }
+        """);
     JsonObject login = vault.admin().post("auth/token/create", Json.of("policies", "blind")).auth();
     TestCommandLine blind = vault.withToken(login.get("client_token").getAsString());
 
