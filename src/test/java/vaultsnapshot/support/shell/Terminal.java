@@ -26,7 +26,11 @@ public final class Terminal {
   private final Path folder;
   private final Map<String, String> environment;
 
-  /** Keeps a file with the commands in {@code folder}, and runs them there. */
+  /**
+   * Keeps a file with the commands in {@code folder}, and runs them there.
+   *
+   * @param environment the shell's variables. Only {@code PATH} is inherited
+   */
   public Terminal(Path folder, Map<String, String> environment) {
     this.folder = folder;
     this.environment = environment;
@@ -48,6 +52,7 @@ public final class Terminal {
             .directory(folder.toFile())
             .redirectErrorStream(true);
     builder.environment().clear();
+    builder.environment().put("PATH", System.getenv("PATH"));
     builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(environment);
     Process process = builder.start();

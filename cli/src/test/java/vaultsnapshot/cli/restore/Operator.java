@@ -68,7 +68,7 @@ record Operator(LocalCluster cluster, Path folder) {
    */
   String type(String command, boolean hasKeys) throws IOException, InterruptedException {
     Map<String, String> variables = variables();
-    variables.putAll(Map.of("PATH", System.getenv("PATH"), "TERM", "dumb"));
+    variables.put("TERM", "dumb");
     String program =
         "stty cols 1000\nvault-snapshot() { %s \"$@\"; }\nbao() { '%s' \"$@\"; }\nvault() { '%s' \"$@\"; }\n"
             .formatted(

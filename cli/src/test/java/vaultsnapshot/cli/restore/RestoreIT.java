@@ -364,10 +364,7 @@ final class RestoreIT {
 
   private static void checkEveryNode(String token, String path, int status) {
     for (LocalNode node : production.nodes()) {
-      Waiting.until(
-          path + " on " + node.id(),
-          LIMIT,
-          () -> node.api().withToken(token).statusOf(path).equals(Optional.of(status)));
+      node.api().withToken(token).awaitStatus(path, status);
     }
   }
 

@@ -3,7 +3,6 @@ package vaultsnapshot.cli.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.proxies.ReverseProxy;
 import vaultsnapshot.support.servers.proxies.TlsBreaker;
 import vaultsnapshot.support.servers.vault.BaoSetup;
@@ -214,7 +212,7 @@ final class RestoreOutcomeIT {
   }
 
   private void awaitSecret() {
-    Waiting.until("the restored secret", Duration.ofMinutes(1), () -> vault.has(secret));
+    vault.await(secret);
   }
 
   /** Runs a restore or a pause that fails, and returns its output. */

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.servers.vault.Product;
@@ -46,7 +44,7 @@ final class RollbackAfterRotationIT {
 
     node.unseal(vault.cluster().keys());
 
-    Waiting.until("the backup's data", Duration.ofMinutes(1), () -> vault.has(NEWER));
+    vault.await(NEWER);
   }
 
   @Test

@@ -175,7 +175,6 @@ final class LostKmsKeyIT {
         LocalCluster.builder().product(Product.VAULT).autoUnseal("new-key").start()) {
       Map<String, String> variables = new HashMap<>(AWS.environment());
       variables.putAll(vault.cli(target).variables());
-      variables.put("PATH", System.getenv("PATH"));
       String output =
           new Terminal(folder, variables)
               .run(

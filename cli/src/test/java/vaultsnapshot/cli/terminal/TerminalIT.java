@@ -225,7 +225,7 @@ final class TerminalIT {
 
   private String type(String commands, Function<String, String> answers)
       throws IOException, InterruptedException {
-    return new Terminal(folder, Map.of("PATH", System.getenv("PATH"))).run(commands, answers);
+    return new Terminal(folder, Map.of()).run(commands, answers);
   }
 
   private static String command() {

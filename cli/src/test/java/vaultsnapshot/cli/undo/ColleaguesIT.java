@@ -150,10 +150,8 @@ final class ColleaguesIT {
             .replace("./vault-snapshot", CommandLineProcess.inShell(LocalAws.shared()) + " < keys")
             .replace("--snapshot 2h", "--yes --snapshot " + start);
     Files.write(vault.file("keys"), vault.keys());
-    Map<String, String> environment = new HashMap<>(variables);
-    environment.put("PATH", System.getenv("PATH"));
 
-    String screen = new Terminal(vault.file(""), environment).run(commands, _ -> "");
+    String screen = new Terminal(vault.file(""), variables).run(commands, _ -> "");
 
     assertThat(vault.read("secret/data/app/db").get("data"))
         .as(screen)

@@ -240,8 +240,7 @@ final class ReplacementsIT {
     String advice = vault.recover(before, path).assertExitCode(3).output();
     assertThat(advice).containsSubsequence("vault write", "--exact");
     Map<String, String> variables = new HashMap<>(vault.variables());
-    variables.putAll(
-        Map.of("PATH", System.getenv("PATH"), "SERVER", Product.chosen().program().toString()));
+    variables.put("SERVER", Product.chosen().program().toString());
     String rename =
         advice.lines().filter(line -> line.contains("vault write")).findFirst().orElseThrow();
 

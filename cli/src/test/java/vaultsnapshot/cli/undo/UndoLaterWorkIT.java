@@ -358,8 +358,7 @@ final class UndoLaterWorkIT {
 
     LocalNode node = vault.cluster().leader();
     vault.cluster().restart(node);
-    Waiting.until(
-        "the node", Duration.ofMinutes(1), () -> vault.has("sys/quotas/rate-limit/limited"));
+    vault.await("sys/quotas/rate-limit/limited");
     assertThat(vault.read("sys/quotas/rate-limit/limited", "path")).isEqualTo("limited/");
   }
 
@@ -409,11 +408,7 @@ final class UndoLaterWorkIT {
     vault.enable("auth/staff", "userpass");
     vault.write("auth/staff/users/admin", "{'password':'secret','token_policies':'all'}");
     String[] incident = around(() -> vault.move("auth/staff", "auth/moved"), "--dry-run");
-    String token =
-        vault
-            .logIn("auth/moved/login/admin", "{'password':'secret'}")
-            .get("client_token")
-            .getAsString();
+    String token = vault.tokenOfLogin("auth/moved/login/admin", "{'password':'secret'}");
     String child = vault.admin().withToken(token).post("auth/token/create").token();
 
     for (String own : List.of(token, child)) {

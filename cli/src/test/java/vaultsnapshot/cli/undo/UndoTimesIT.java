@@ -117,7 +117,6 @@ final class UndoTimesIT {
   void terminalPlansUpToTheNextSnapshot() throws IOException, InterruptedException {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(variables);
-    environment.put("PATH", System.getenv("PATH"));
     Iterator<String> keys = vault.keys().iterator();
 
     String output =

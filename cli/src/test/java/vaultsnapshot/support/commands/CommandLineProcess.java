@@ -95,7 +95,6 @@ public final class CommandLineProcess {
   public String onTerminal(Function<String, String> answers, String... arguments)
       throws IOException, InterruptedException {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
-    all.put("PATH", System.getenv("PATH"));
     all.putAll(environment);
     String command =
         Stream.concat(java(cache.option(), LocalAws.shared()).stream(), Stream.of(arguments))

@@ -104,6 +104,11 @@ public final class OperatedCluster implements AutoCloseable {
     return admin().statusOf(path).equals(Optional.of(200));
   }
 
+  /** Waits until a path can be read. */
+  public void await(String path) {
+    admin().awaitStatus(path, 200);
+  }
+
   public void delete(String... paths) {
     Stream.of(paths).forEach(admin()::delete);
   }
@@ -164,6 +169,11 @@ public final class OperatedCluster implements AutoCloseable {
   /** Logs in, and returns the answer's {@code auth}. */
   public JsonObject logIn(String path, String body, Object... values) {
     return admin().withToken("").post(path, json(body, values)).auth();
+  }
+
+  /** Logs in, and returns the token. */
+  public String tokenOfLogin(String path, String body, Object... values) {
+    return logIn(path, body, values).get("client_token").getAsString();
   }
 
   /** Returns an orphan token with this policy and {@code default}. */

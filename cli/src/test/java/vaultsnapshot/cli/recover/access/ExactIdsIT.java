@@ -7,9 +7,7 @@ import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -33,7 +31,6 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.LocalIssuer;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.shell.Terminal;
@@ -163,7 +160,7 @@ final class ExactIdsIT {
           "sys/mounts/partly");
       // The server deletes the public keys when it next looks for expired ones, as after a restore.
       vault.admin().restore(Path.of(vault.snapshot()), false);
-      Waiting.until("the restore", Duration.ofMinutes(1), () -> vault.has("kv/shared"));
+      vault.await("kv/shared");
 
       planWithoutTheMethod =
           vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run", "--json");
@@ -690,12 +687,10 @@ final class ExactIdsIT {
     String id = vault.identity("group", "offered", "{}");
     String before = vault.snapshot();
     vault.delete("identity/group/name/offered");
-    Map<String, String> environment = new HashMap<>(vault.variables());
-    environment.put("PATH", System.getenv("PATH"));
     String command = "'%s/bin/java' -jar '%s' recover identity/group/name/offered --snapshot '%s'";
 
     String output =
-        new Terminal(Path.of(before).getParent(), environment)
+        new Terminal(Path.of(before).getParent(), vault.variables())
             .run(
                 command.formatted(
                     System.getProperty("java.home"), InstalledTools.commandLineJar(), before),

@@ -296,10 +296,7 @@ final class PolicyRulesIT {
 
   private static String logIn(String user, String policies) {
     vault.write(USERS + user, "{'password':'p','token_policies':'%s'}", policies);
-    return vault
-        .logIn("auth/userpass/login/" + user, "{'password':'p'}")
-        .get("client_token")
-        .getAsString();
+    return vault.tokenOfLogin("auth/userpass/login/" + user, "{'password':'p'}");
   }
 
   private static String entityOf(String token) {

@@ -117,8 +117,7 @@ final class AdviceIT {
     for (String namespace : List.of("team", "again")) {
       vault.write("sys/namespaces/" + namespace, "{}");
       vault.write(namespace + "/sys/mounts/kv", "{'type':'kv','options':{'version':'2'}}");
-      Waiting.until(
-          "the engine", Duration.ofSeconds(30), () -> vault.has(namespace + "/kv/config"));
+      vault.await(namespace + "/kv/config");
       vault.write(namespace + "/kv/data/db", "{'data':{'value':'right'}}");
     }
   }

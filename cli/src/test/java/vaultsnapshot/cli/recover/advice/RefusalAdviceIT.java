@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -22,7 +21,6 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.simulation.AdviceJudge;
 
@@ -44,7 +42,7 @@ final class RefusalAdviceIT {
     Stream.of("root", "between", "late", "file").forEach(mount -> vault.enable(mount, "kv2"));
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/mounts/kv", "{'type':'kv','options':{'version':'2'}}");
-    Waiting.until("the engine", Duration.ofSeconds(30), () -> vault.has("team/kv/config"));
+    vault.await("team/kv/config");
     putInAll("good", "old");
     putInAll("bad", "old");
     cluster.backUpUntil(1);

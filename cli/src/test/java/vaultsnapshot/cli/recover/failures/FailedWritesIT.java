@@ -78,10 +78,7 @@ final class FailedWritesIT {
         "{'role_id':'%s','bind_secret_id':false,'token_bound_cidrs':'127.0.0.0/8','token_policies':'%s'}",
         name,
         policies);
-    return vault
-        .logIn("auth/approle/login", "{'role_id':'%s'}", name)
-        .get("client_token")
-        .getAsString();
+    return vault.tokenOfLogin("auth/approle/login", "{'role_id':'%s'}", name);
   }
 
   @ParameterizedTest

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 
 /** Situations in which the usual advice would be untrue, or would do hidden harm. */
 @Tag("both-products")
@@ -257,7 +255,7 @@ final class SafeAdviceIT {
     String key = Json.texts(created, "key_shares").getFirst();
     vault.write("sys/namespaces/" + name + "/unseal", "{'key':'%s'}", key);
     vault.write(name + "/sys/mounts/kv", "{'type':'kv-v2'}");
-    Waiting.until("the mount", Duration.ofSeconds(30), () -> vault.has(name + "/kv/config"));
+    vault.await(name + "/kv/config");
     put(name + "/kv/data/db", "right");
     String snapshot = vault.snapshot();
     put(name + "/kv/data/db", "wrong");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.operator.BackedUpCluster.commands;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
 /**
@@ -49,7 +47,7 @@ final class EverydayIncidentsIT {
     vault.delete("sys/policies/acl/reader");
     vault.policy("renamed", READER);
     vault.write("sys/mounts/plain/tune", "{'options':{'version':'2'}}");
-    Waiting.until("the upgrade", Duration.ofSeconds(30), () -> vault.has("plain/data/db"));
+    vault.await("plain/data/db");
     vault.delete("before/a", "before/b");
     vault.move("before", "after");
 

@@ -201,7 +201,7 @@ final class OneComparisonIT {
     List.of("same", "changed").forEach(name -> vault.write("upgraded/" + name, "{'a':'old'}"));
     String before = vault.snapshot();
     vault.write("sys/mounts/upgraded/tune", "{'options':{'version':'2'}}");
-    Waiting.until("the upgrade", Duration.ofSeconds(30), () -> vault.has("upgraded/data/same"));
+    vault.await("upgraded/data/same");
     vault.write("upgraded/data/changed", "{'data':{'a':'new'}}");
 
     assertThat(vault.diff(before))

@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +37,6 @@ import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** What {@code --field} and {@code --live-version} write, save and refuse. */
@@ -313,7 +311,7 @@ final class ChosenFieldsIT {
     assumeTrue(Product.chosen() == Product.OPENBAO, "Needs namespaces");
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/mounts/apps", "{'type':'kv-v2'}");
-    Waiting.until("the mount", Duration.ofSeconds(30), () -> vault.has("team/apps/config"));
+    vault.await("team/apps/config");
     Stream.of(1, 2).forEach(value -> vault.write("team/apps/data/db", "{'data':{'a':%d}}", value));
     withoutKeys("recover team/apps/db --live-version 1 --yes").assertExitCode(0);
     assertThat(vault.read("team/apps/data/db").get("data")).isEqualTo(json("{'a':1}"));

@@ -126,7 +126,6 @@ final class PromptsAndOutputIT {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(Buckets.newBucket("production"));
     assertThat(commandLine(environment, vault.variables()).run("snapshot").exitCode()).isZero();
-    environment.put("PATH", System.getenv("PATH"));
 
     String output =
         new Terminal(folder, environment)
@@ -140,9 +139,7 @@ final class PromptsAndOutputIT {
   }
 
   private static String onTerminal(String arguments) throws IOException, InterruptedException {
-    Map<String, String> environment = new HashMap<>(vault.variables());
-    environment.put("PATH", System.getenv("PATH"));
-    return new Terminal(folder, environment)
+    return new Terminal(folder, vault.variables())
         .run(
             CommandLineProcess.inShell(LocalAws.shared()) + " " + arguments,
             text ->
@@ -154,10 +151,8 @@ final class PromptsAndOutputIT {
   @Test
   void pastedTextDoesNotAnswerTheQuestion() throws Exception {
     String file = vault.snapshotBeforeAChange("pasted");
-    Map<String, String> environment = new HashMap<>(vault.variables());
-    environment.put("PATH", System.getenv("PATH"));
     String output =
-        new Terminal(folder, environment)
+        new Terminal(folder, vault.variables())
             .run(
                 "%s recover pasted/app --overwrite --snapshot '%s' || true"
                     .formatted(CommandLineProcess.inShell(LocalAws.shared()), file),
@@ -219,7 +214,7 @@ final class PromptsAndOutputIT {
       String get =
           "%s kv get hostile/app --field plain --snapshot '%s' <keys"
               .formatted(CommandLineProcess.inShell(LocalAws.shared()), file);
-      Terminal terminal = new Terminal(folder, Map.of("PATH", System.getenv("PATH")));
+      Terminal terminal = new Terminal(folder, Map.of());
 
       assertThat(terminal.run(get + "\n" + get + " >value", _ -> ""))
           .contains("one\r\ntwo\\u001b[2K\\u009b1A");

@@ -67,7 +67,6 @@ final class OneScreenIT {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(variables);
     environment.putAll(others);
-    environment.put("PATH", System.getenv("PATH"));
     Iterator<String> unused = keys.iterator();
     return new Terminal(vault.file(""), environment)
         .run(

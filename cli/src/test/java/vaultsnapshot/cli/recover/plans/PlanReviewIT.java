@@ -116,7 +116,6 @@ final class PlanReviewIT {
       throws IOException, InterruptedException {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(variables);
-    environment.put("PATH", System.getenv("PATH"));
     Iterator<String> input =
         Stream.concat(vault.keys().stream(), Stream.of(answers).map(answer -> answer + " "))
             .iterator();
