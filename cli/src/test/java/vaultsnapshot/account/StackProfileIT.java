@@ -48,7 +48,7 @@ final class StackProfileIT {
   static void deploy() throws IOException {
     LocalAws.shared().createBucket(BUCKET);
     LocalAws.shared()
-        .put(BUCKET, "kms/20261101T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+        .putObject(BUCKET, "kms/20261101T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
     Files.writeString(
         Files.createDirectory(home.resolve(".aws")).resolve("credentials"),
         "[ops]\naws_access_key_id = OPS\naws_secret_access_key = s\n");

@@ -66,7 +66,7 @@ final class AlarmsIT {
     String name = "alarms-" + UUID.randomUUID().toString().substring(0, 8);
     LocalAws aws = LocalAws.shared();
     aws.createBucket(name);
-    aws.put(name, name + "/20260101T000000Z.snap", OpenableSnapshots.read("snapshot.snap"));
+    aws.putObject(name, name + "/20260101T000000Z.snap", OpenableSnapshots.read("snapshot.snap"));
     try (GuardedCommands job = new GuardedCommands(Policies.allBut());
         CloudWatchClient cloudWatch = aws.client(CloudWatchClient.builder())) {
       String path = InstalledTools.openBao().getParent() + ":" + System.getenv("PATH");

@@ -326,7 +326,7 @@ final class DeployIT {
   }
 
   private static List<String> keys() {
-    return stack.aws().keys(stack.physicalId("Bucket"));
+    return stack.aws().listObjectKeys(stack.physicalId("Bucket"));
   }
 
   private static void checkThatOldSnapshotsAreTagged() {
@@ -475,7 +475,7 @@ final class DeployIT {
     }
 
     private static void store(String bucket, String key) {
-      stack.aws().put(bucket, key, "damaged");
+      stack.aws().putObject(bucket, key, "damaged");
     }
   }
 }

@@ -420,7 +420,7 @@ final class FindBucketIT {
 
   @Test
   void listNamesSnapshotsThatWereDeletedBeforeTheirTime() {
-    String bucket = LocalAws.shared().newBucket("deleted");
+    String bucket = LocalAws.shared().createUniqueBucket("deleted");
     S3Client s3 = LocalAws.shared().s3();
     List<String> keys = new ArrayList<>();
     // The first one represents its month, and the second one only its hour.

@@ -72,7 +72,7 @@ final class RestoreTestIT {
         CraftedSnapshot.ofOpenBao()
             .withPlain("sys/expire/id/database/creds/app/1", new byte[64])
             .archive();
-    LocalAws.shared().put(stack.name, stack.name + "/20260101T000000Z.snap", damaged);
+    LocalAws.shared().putObject(stack.name, stack.name + "/20260101T000000Z.snap", damaged);
     job.variables.put("PATH", InstalledTools.openBao().getParent() + ":" + System.getenv("PATH"));
     job.input = String.join("\n", OpenableSnapshots.shares());
 

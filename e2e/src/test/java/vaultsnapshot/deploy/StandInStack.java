@@ -192,7 +192,7 @@ final class StandInStack implements AutoCloseable {
 
   String addSnapshot(Instant time, Optional<String> label) {
     String key = new SnapshotName(name, time, label).key();
-    LocalAws.shared().put(name, key, SyntheticSnapshot.small(1));
+    LocalAws.shared().putObject(name, key, SyntheticSnapshot.small(1));
     return key;
   }
 

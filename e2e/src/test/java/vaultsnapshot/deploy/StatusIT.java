@@ -86,7 +86,7 @@ final class StatusIT {
       assertThat(cli.run(check).assertExitCode(1).out())
           .contains("failed: The bucket has no usable snapshot");
       LocalAws.shared()
-          .put(
+          .putObject(
               stack.name,
               new SnapshotName(stack.name, now, Optional.of("by-hand")).key(),
               "snapshot");
@@ -316,7 +316,7 @@ final class StatusIT {
     try (StandInStack stack = new StandInStack(Map.of())) {
       stack.addSnapshot(now.minus(Duration.ofHours(5)));
       String key = stack.addSnapshot(now);
-      LocalAws.shared().put(stack.name, key, "");
+      LocalAws.shared().putObject(stack.name, key, "");
 
       assertThat(cli.run("status").assertExitCode(1).out()).contains("overdue, 5 h ago");
     }

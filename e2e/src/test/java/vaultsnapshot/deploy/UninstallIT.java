@@ -55,7 +55,7 @@ final class UninstallIT {
       String bucket = ids.getOrDefault("Bucket", "");
       storeVersionsAndADeleteMarker(bucket);
       aws.secretsManager().createSecret(secret -> secret.name(name).secretString("{}"));
-      new BaoSetup(cluster.admin()).snapshotRole("snapshot");
+      new BaoSetup(cluster.admin()).createSnapshotAppRole("snapshot");
 
       String packages = storePackageOfDefaultStack(folder);
 
@@ -78,7 +78,7 @@ final class UninstallIT {
   private String storePackageOfDefaultStack(Path folder) throws IOException {
     String bucket = "packages-" + name;
     aws.createBucket(bucket);
-    aws.put(bucket, "production/package", "zip");
+    aws.putObject(bucket, "production/package", "zip");
     Files.writeString(
         folder.resolve("samconfig.toml"),
         """
@@ -114,7 +114,7 @@ final class UninstallIT {
 
   private void storeVersionsAndADeleteMarker(String bucket) {
     for (String key : List.of("staging/kept.snap", "staging/expired.snap")) {
-      aws.put(bucket, key, "data");
+      aws.putObject(bucket, key, "data");
     }
     aws.s3().deleteObject(object -> object.bucket(bucket).key("staging/expired.snap"));
   }

@@ -97,7 +97,7 @@ final class PrepareBackupsIT {
   void versionsOfExactlyOneKeyAreDownloaded() throws Exception {
     LocalAws aws = LocalAws.shared();
     S3Client s3 = aws.s3();
-    String bucket = aws.newBucket("versions");
+    String bucket = aws.createUniqueBucket("versions");
     for (String day : List.of("day1", "day2", "day3")) {
       for (String key : List.of("vault/raft.snap", "vault/raft.snap.staging")) {
         s3.putObject(put -> put.bucket(bucket).key(key), folder.resolve(day + "/raft.snap"));

@@ -42,7 +42,7 @@ final class ClientCertificateIT {
   static void start() {
     cluster =
         LocalCluster.builder().configure(ClientCertificateIT::demandClientCertificate).start();
-    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
+    role = new BaoSetup(cluster.admin()).createSnapshotAppRole("backup");
   }
 
   private static void demandClientCertificate(JsonObject node) {
@@ -62,7 +62,7 @@ final class ClientCertificateIT {
   @BeforeEach
   void create() {
     backup = new BackupFixture(1, temporary);
-    backup.logInTo(cluster, role);
+    backup.useAppRole(cluster, role);
     backup.with("VAULT_ADDR", cluster.vaultAddress());
   }
 

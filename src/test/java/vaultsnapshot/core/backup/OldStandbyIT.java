@@ -18,8 +18,8 @@ final class OldStandbyIT {
   void backupFindsTheLeader(@TempDir Path folder) throws Exception {
     try (LocalCluster cluster = LocalCluster.builder().oldestVersion().nodes(2).start();
         BackupFixture function = new BackupFixture(1, folder)) {
-      BaoSetup.AppRole role = new BaoSetup(cluster.admin()).snapshotRole("backup");
-      function.logInTo(cluster, role);
+      BaoSetup.AppRole role = new BaoSetup(cluster.admin()).createSnapshotAppRole("backup");
+      function.useAppRole(cluster, role);
       function.with("VAULT_ADDR", cluster.standbys().getFirst().address().toString());
 
       Receipt receipt = function.run(BackupFixture.scheduled(Instant.now().toString()));

@@ -21,8 +21,8 @@ final class RateLimitedBackupIT {
     try (LocalCluster cluster = LocalCluster.start(1);
         BackupFixture backup = new BackupFixture(1, temporary)) {
       BaoApi admin = cluster.admin();
-      BaoSetup.AppRole role = new BaoSetup(admin).snapshotRole("backup");
-      backup.logInTo(cluster, role);
+      BaoSetup.AppRole role = new BaoSetup(admin).createSnapshotAppRole("backup");
+      backup.useAppRole(cluster, role);
       backup.with("VAULT_ADDR", cluster.vaultAddress());
       admin.post("sys/quotas/config", Json.of("rate_limit_exempt_paths", List.of()));
       admin.post("sys/quotas/rate-limit/all", Json.of("rate", 1));

@@ -282,7 +282,7 @@ final class AwsSweepIT {
       new Random(i).nextBytes(value);
       cluster.admin().post("large/" + i, Json.of("a", Base64.getEncoder().encodeToString(value)));
     }
-    BaoSetup.AppRole role = setup.snapshotRole("backup");
+    BaoSetup.AppRole role = setup.createSnapshotAppRole("backup");
     JsonObject secret =
         Json.of(
             "role_id", role.roleId(), "secret_id", role.secretId(), "ca_cert", cluster.ca().pem());

@@ -108,8 +108,8 @@ public final class BackupFixture implements AutoCloseable {
     return bucket;
   }
 
-  /** Gives the secret a real cluster's CA, and the credentials of this AppRole. */
-  public void logInTo(LocalCluster cluster, BaoSetup.AppRole role) {
+  /** Puts an AppRole's credentials and its cluster's CA certificate into the function's secret. */
+  public void useAppRole(LocalCluster cluster, BaoSetup.AppRole role) {
     secret.addProperty("role_id", role.roleId());
     secret.addProperty("secret_id", role.secretId());
     secret.addProperty("ca_cert", cluster.ca().pem());

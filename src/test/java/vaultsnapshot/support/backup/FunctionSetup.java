@@ -154,7 +154,7 @@ public final class FunctionSetup {
   }
 
   public List<String> keys() {
-    return aws().keys(bucket);
+    return aws().listObjectKeys(bucket);
   }
 
   /** Returns the keys of uploads that were neither completed nor aborted. */

@@ -120,7 +120,7 @@ public final class InstalledTools {
     return Path.of(System.getProperty("user.home"), ".cache/vault-snapshot-lambda", tool, file);
   }
 
-  /** Returns a tool's program, and skips the test without it. */
+  /** Returns the executable's path, or skips the test if it isn't installed. */
   private static Path assumeInstalled(String tool, String file) {
     Path path = pathOf(tool, file);
     assumeTrue(

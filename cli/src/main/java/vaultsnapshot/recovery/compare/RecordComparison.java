@@ -77,7 +77,8 @@ public final class RecordComparison {
     if (old.isEmpty()) {
       difference =
           replace(
-              FieldDiffs.between(now.orElseThrow().rules(), now.orElseThrow().fields(), Json.of()),
+              FieldDiffs.between(
+                  now.orElseThrow().fieldRules(), now.orElseThrow().fields(), Json.of()),
               List.of(SideEffect.RESETS_TO_DEFAULTS.note()));
     } else if (exists()) {
       difference = compare(old.get(), now.orElseThrow());
@@ -86,7 +87,7 @@ public final class RecordComparison {
       difference =
           old.get().isSettings()
               ? replace(
-                  FieldDiffs.between(old.get().rules(), Json.of(), old.get().fields()),
+                  FieldDiffs.between(old.get().fieldRules(), Json.of(), old.get().fields()),
                   List.of(SideEffect.REPLACES_DEFAULTS.note()))
               : missing(old.get());
     }
@@ -103,7 +104,7 @@ public final class RecordComparison {
     // Hash the current fields, but leave out credentials that the write keeps, so that rotating
     // them doesn't outdate the plan.
     StoredItem current = now.orElseThrow();
-    Fields rules = current.rules();
+    Fields rules = current.fieldRules();
     Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
     replaced
         .keySet()
@@ -303,7 +304,7 @@ public final class RecordComparison {
    * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
    */
   private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
-    Fields rules = then.rules();
+    Fields rules = then.fieldRules();
     return rules.accounts().stream()
         .filter(account ->
             !rules.differing(account.password(), then.fields(), current.fields()).isEmpty())
@@ -318,7 +319,7 @@ public final class RecordComparison {
    * old and current state. {@code diff} ignores those credentials.
    */
   private static boolean isRotated(StoredItem then, StoredItem current) {
-    Fields rules = then.rules();
+    Fields rules = then.fieldRules();
     return rules.credentials().stream()
         .filter(rules.ignored()::contains)
         .anyMatch(field -> !Objects.equals(then.fields().get(field), current.fields().get(field)));
@@ -372,7 +373,7 @@ public final class RecordComparison {
    */
   private static JsonObject withCurrentCredentials(
       StoredItem then, StoredItem current, List<String> bound) {
-    Fields rules = then.rules();
+    Fields rules = then.fieldRules();
     JsonObject fields = then.fields().deepCopy();
     for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
       Fields.copy(kept, current.fields().deepCopy(), fields);

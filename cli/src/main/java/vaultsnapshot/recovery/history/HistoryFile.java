@@ -67,7 +67,7 @@ public record HistoryFile(
         Optional.of(problem));
   }
 
-  /** Returns the positions of the files whose Raft index is higher than the next newer one's. */
+  /** Returns the position of the older file at each drop in the Raft index. */
   public static List<Integer> indexDropsIn(List<HistoryFile> newestFirst) {
     return IntStream.range(1, newestFirst.size())
         .filter(i -> newestFirst.get(i - 1).raftIndex() < newestFirst.get(i).raftIndex())

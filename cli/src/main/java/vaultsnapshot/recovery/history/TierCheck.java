@@ -49,10 +49,7 @@ final class TierCheck {
             .sorted(HistoryFile.NEWEST_FIRST)
             .toList();
     List<HistoryFile> outside = all.stream().filter(file -> !file.isInTier()).toList();
-    return !outside.isEmpty()
-            && HistoryFile.indexDropsIn(all).size() > HistoryFile.indexDropsIn(outside).size()
-        ? all
-        : List.of();
+    return !outside.isEmpty() && countDrops(all) > countDrops(outside) ? all : List.of();
   }
 
   /** Returns whether a conflict has a current snapshot outside the tiers. */
@@ -86,5 +83,9 @@ final class TierCheck {
             IntStream.rangeClosed(1, SAMPLES).map(step -> SAMPLES - 1 + step * older / SAMPLES))
         .mapToObj(newestFirst::get)
         .toList();
+  }
+
+  private static int countDrops(List<HistoryFile> newestFirst) {
+    return HistoryFile.indexDropsIn(newestFirst).size();
   }
 }

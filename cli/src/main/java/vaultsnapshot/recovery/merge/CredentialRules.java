@@ -16,7 +16,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * works.
    */
   List<String> lostIn(StoredItem old, StoredItem later) {
-    return mode.revertsRun() && isOidcKey(old) && differ(old.rules().credentials(), old, later)
+    return mode.revertsRun() && isOidcKey(old) && differ(old.fieldRules().credentials(), old, later)
         ? List.of("keys")
         : old.credentialsLostIn(later);
   }
@@ -29,7 +29,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** Returns whether reverting an edit also reverts the item's credentials. */
   boolean revertsEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
     boolean touchedAccount =
-        old.rules().accounts().stream().anyMatch(account -> differ(account.others(), old, to));
+        old.fieldRules().accounts().stream().anyMatch(account -> differ(account.others(), old, to));
     return reverts(item, withoutDestroyedAdditions(old, to, now), now)
         && (touchedAccount || !lostIn(old, to).isEmpty());
   }
@@ -65,8 +65,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * Vault's own account, such as an LDAP bind password, lets nobody log in.
    */
   boolean hasLoginOfRun(StoredItem old, StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(old.rules().credentials());
-    old.rules().accounts().forEach(account -> account.password().forEach(fields::remove));
+    Set<String> fields = new HashSet<>(old.fieldRules().credentials());
+    old.fieldRules().accounts().forEach(account -> account.password().forEach(fields::remove));
     return old.source().isOfAuthMethod()
         && fields.stream()
             .map(List::of)
@@ -84,8 +84,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
 
   /** A key, such as a transit key, is never lost, because the plan renames it. */
   private static boolean wouldLoseNewer(StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(to.rules().credentials());
-    to.rules().accounts().forEach(account -> fields.addAll(account.others()));
+    Set<String> fields = new HashSet<>(to.fieldRules().credentials());
+    to.fieldRules().accounts().forEach(account -> fields.addAll(account.others()));
     return !to.source().type().isKey()
         && (differ(fields, to, now)
             || !to.credentialsLostIn(now).isEmpty()
@@ -93,7 +93,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {
-    return !one.rules().differing(fields, one.fields(), other.fields()).isEmpty();
+    return !one.fieldRules().differing(fields, one.fields(), other.fields()).isEmpty();
   }
 
   private static boolean isOidcKey(StoredItem item) {

@@ -48,7 +48,8 @@ public final class IdentityMerge {
   }
 
   /**
-   * Also keeps each added entity or group in the groups that give it one of these denials.
+   * Merges the entities and groups, and keeps each added one in the groups that give it one of
+   * these denials.
    *
    * @param returning the UUIDs of the deleted auth methods that this run recovers
    */

@@ -76,7 +76,7 @@ final class ItemMerge {
     Optional<StoredItem> to = states.to.item(stored.id());
     if (stored.isSettings()) {
       Optional<StoredItem> from = states.from.item(stored.id());
-      return stored.rules().differing(fieldsOf(from), fieldsOf(to)).isEmpty()
+      return stored.fieldRules().differing(fieldsOf(from), fieldsOf(to)).isEmpty()
           ? Merge.NOTHING
           : states.inMount(mount.get(), item, current -> mergeSettings(item, current, stored));
     }
@@ -112,7 +112,7 @@ final class ItemMerge {
   private Merge mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
     Optional<StoredItem> from = states.from.item(stored.id());
     Optional<StoredItem> now = states.now.item(stored.id());
-    Fields rules = stored.rules();
+    Fields rules = stored.fieldRules();
     FieldMerge.Result result =
         FieldMerge.of(
             rules, fieldsOf(from), fieldsOf(states.to.item(stored.id())), fieldsOf(now), false);
@@ -214,8 +214,9 @@ final class ItemMerge {
     FieldMerge.Result merged =
         old.source().isOfAuthMethod()
             ? FieldMerge.ofLogin(
-                old.rules(), old.fields(), to.fields(), now.fields(), oldCredentials)
-            : FieldMerge.of(old.rules(), old.fields(), to.fields(), now.fields(), oldCredentials);
+                old.fieldRules(), old.fields(), to.fields(), now.fields(), oldCredentials)
+            : FieldMerge.of(
+                old.fieldRules(), old.fields(), to.fields(), now.fields(), oldCredentials);
 
     if (old.source().isRevocationList()
         && !serialsIn(merged.fields()).containsAll(serialsIn(now.fields()))) {
@@ -242,7 +243,8 @@ final class ItemMerge {
                 oldCredentials);
     List<String> lost = credentials.stillLostIn(old, to, now);
     if (!oldCredentials || lost.isEmpty()) {
-      List<String> written = Merge.apiNames(old.rules().differing(merged.fields(), now.fields()));
+      List<String> written =
+          Merge.apiNames(old.fieldRules().differing(merged.fields(), now.fields()));
       List<String> unreverted = lost.stream().filter(name -> !written.contains(name)).toList();
       return Merge.ofFields(item, merged, write)
           .noting(item, credentials.reasonForKeeping(old), unreverted);
@@ -308,8 +310,8 @@ final class ItemMerge {
    * credentials.
    */
   private Merge keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
-    List<String> settings = new ArrayList<>(old.rules().differing(old.fields(), now.fields()));
-    settings.removeAll(old.rules().credentials());
+    List<String> settings = new ArrayList<>(old.fieldRules().differing(old.fields(), now.fields()));
+    settings.removeAll(old.fieldRules().credentials());
     return Merge.NOTHING
         .noting(item, MergeSkipReason.BOUND_TO_PASSWORD, Merge.apiNames(settings))
         .noting(
@@ -384,9 +386,9 @@ final class ItemMerge {
   }
 
   private static boolean isSameSettings(StoredItem one, StoredItem other) {
-    return one.rules()
+    return one.fieldRules()
         .credentials()
-        .containsAll(one.rules().differing(one.fields(), other.fields()));
+        .containsAll(one.fieldRules().differing(one.fields(), other.fields()));
   }
 
   private static JsonObject fieldsOf(Optional<StoredItem> item) {

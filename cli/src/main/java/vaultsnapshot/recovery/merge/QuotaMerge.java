@@ -56,7 +56,7 @@ final class QuotaMerge {
     Optional<JsonObject> to = fieldsIn(states.to, old);
     Optional<JsonObject> now = fieldsIn(states.now, old);
     JsonObject from = comparable(old, mount);
-    Fields rules = old.rules();
+    Fields rules = old.fieldRules();
     if (!isChosen(item, mount) || isSame(rules, from, to) || isSame(rules, from, now)) {
       return Merge.NOTHING;
     }

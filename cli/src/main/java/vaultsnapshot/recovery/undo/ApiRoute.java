@@ -169,7 +169,7 @@ final class ApiRoute {
   }
 
   static PlannedWrite plan(Revert.Quota quota) {
-    Fields rules = quota.wanted().rules();
+    Fields rules = quota.wanted().fieldRules();
     JsonObject old = withOnePath(quota.wanted());
     Difference difference =
         quota

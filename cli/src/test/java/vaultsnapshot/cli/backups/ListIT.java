@@ -20,7 +20,7 @@ final class ListIT {
   @Test
   void terminalSaysHowLongTheNewestSnapshotIsKept(@TempDir Path folder) throws Exception {
     LocalAws aws = LocalAws.shared();
-    String bucket = aws.newBucket("list");
+    String bucket = aws.createUniqueBucket("list");
     aws.s3()
         .putObject(
             put ->

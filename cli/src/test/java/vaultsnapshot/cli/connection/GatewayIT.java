@@ -76,7 +76,7 @@ final class GatewayIT {
     cluster = LocalCluster.builder().nodes(2).advertising(GATEWAY.address("")).start();
     GATEWAY.start(cluster);
     admin = cluster.admin();
-    role = new BaoSetup(admin).snapshotRole("backup");
+    role = new BaoSetup(admin).createSnapshotAppRole("backup");
     admin.post("sys/mounts/secret", Json.of("type", "kv"));
   }
 
@@ -96,7 +96,7 @@ final class GatewayIT {
   @ValueSource(strings = {"/vault", "/any"})
   void functionBacksUp(String path) throws Exception {
     try (BackupFixture function = new BackupFixture(1, folder)) {
-      function.logInTo(cluster, role);
+      function.useAppRole(cluster, role);
       function.secret().add("headers", Json.of(HEADER, PASSWORD));
       function.with("VAULT_ADDR", GATEWAY.address(path).toString());
 
@@ -178,7 +178,7 @@ final class GatewayIT {
 
   @Test
   void secretIsRecoveredFromABackupOfTheCommand() {
-    String bucket = LocalAws.shared().newBucket("gateway");
+    String bucket = LocalAws.shared().createUniqueBucket("gateway");
     variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
     admin.post("secret/db", Json.of("password", "first"));
     succeed(List.of(), "snapshot");

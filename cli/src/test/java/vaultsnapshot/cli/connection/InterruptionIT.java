@@ -78,7 +78,7 @@ final class InterruptionIT {
     result.assertExitCode(INTERRUPTED);
     assertThat(result.err()).contains("Nothing was stored");
     assertThat(uploads()).isZero();
-    assertThat(LocalAws.shared().keys(bucket)).isEmpty();
+    assertThat(LocalAws.shared().listObjectKeys(bucket)).isEmpty();
   }
 
   @Test

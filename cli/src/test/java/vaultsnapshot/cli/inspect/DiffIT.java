@@ -328,12 +328,14 @@ final class DiffIT {
     private static List<String> rekey() {
       String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
       JsonObject answer =
-          admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)).content();
+          admin
+              .post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1))
+              .dataOrBody();
       for (String key : currentKeys) {
         answer =
             admin
                 .post(path + "update", Json.of("key", key, "nonce", answer.get("nonce")))
-                .content();
+                .dataOrBody();
       }
       return Json.texts(answer, "keys_base64");
     }

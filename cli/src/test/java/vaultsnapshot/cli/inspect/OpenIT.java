@@ -74,9 +74,9 @@ final class OpenIT {
             .start();
     data = SampleData.create(original.admin());
     writeVersions(original.admin());
-    String bucket = LocalAws.shared().newBucket("open");
+    String bucket = LocalAws.shared().createUniqueBucket("open");
     Path snapshot = snapshotThatNeedsOtherSystems(original.admin());
-    LocalAws.shared().put(bucket, "production/20261217T060000Z.snap", snapshot);
+    LocalAws.shared().putObject(bucket, "production/20261217T060000Z.snap", snapshot);
 
     CONNECTIONS.set(0);
     opened =

@@ -111,7 +111,7 @@ final class CommandLineIT {
     CommandRunner cli = cli("renamed");
     String key = backUp(cli);
     String oldName = "renamed/20200101T000000Z.snap";
-    LocalAws.shared().copy(bucket, key, bucket, oldName);
+    LocalAws.shared().copyObject(bucket, key, bucket, oldName);
     assertThat(cli.run("restore", oldName).out())
         .as("the age of the data, not of the name")
         .containsPattern("(?m)^Taken +\\S+ \\S+ UTC(, \\d+ minutes? ago)?$");
@@ -154,7 +154,7 @@ final class CommandLineIT {
   void movedSnapshotFailsButIsCalledIntact() {
     String key = backUp(cli("old"));
     for (String old : List.of(key, key.replace(".snap", ".json"))) {
-      LocalAws.shared().copy(bucket, old, bucket, old.replace("old/", "new/"));
+      LocalAws.shared().copyObject(bucket, old, bucket, old.replace("old/", "new/"));
     }
 
     Result moved = cli("new").run("verify");

@@ -31,7 +31,7 @@ final class BackupBeforeRestoreIT {
 
   @Test
   void backupExistsDespiteAnEmptyResponseToItsCommit(@TempDir Path folder) {
-    String bucket = aws.newBucket("before-restore");
+    String bucket = aws.createUniqueBucket("before-restore");
     new BaoSetup(cluster.admin()).kv("app");
     Map<String, String> variables = new Operator(cluster, folder).variables();
     variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));

@@ -52,14 +52,14 @@ final class DeclarationsIT {
       List.of("moved", "above").forEach(path -> admin.delete("sys/audit/" + path));
       admin.delete("sys/plugins/catalog/secret/acme?version=v1.0.0");
       declare();
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       declare(
           device("changed", "new.log"),
           device("same", "same.log"),
           device("moved", "moved.log"),
           device("above/below", "below.log"));
       declarePlugin(plugins);
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       String attacker = admin.post("auth/token/create").token();
 
       assertThat(operator.script(List.of(), "restore", snapshot, "--dry-run"))
@@ -77,7 +77,7 @@ final class DeclarationsIT {
               "already declares: acme v1.0.0")
           .doesNotContain(
               "no node will become active", "keeps its current seal", "own root tokens");
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       assertThat(new KvStore(admin, "app").read("db")).hasValue(OLD);
       assertThat(admin.get("sys/audit").data().keySet())
           .containsExactlyInAnyOrder("changed/", "same/", "moved/", "above/below/", "api/");
@@ -126,9 +126,9 @@ final class DeclarationsIT {
       Path snapshot = Path.of(operator.snapshot("old.snap"));
       Files.write(snapshot, ExtraMember.addTo(Files.readAllBytes(snapshot)));
       declare();
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       declare(device("main", "new.log"));
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
 
       TestCommandLine cli = new TestCommandLine(operator.variables());
       int exitCode =
@@ -150,7 +150,7 @@ final class DeclarationsIT {
       admin.delete("sys/audit/main");
       declared.remove("unsafe_allow_api_audit_creation");
       declare(device("main", "file.log"));
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
 
       TestCommandLine cli = new TestCommandLine(operator.variables());
       int exitCode = cli.run(List.of(), "restore", snapshot, "--no-backup", "--confirm", HOST);
@@ -158,10 +158,10 @@ final class DeclarationsIT {
       assertThat(exitCode).isEqualTo(ExitCode.FAILED);
       assertThat(cli.err()).contains("audit \"file\" \"main\"", "docs/outage/no-active-node.md");
       declare();
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       admin.delete("sys/audit/main");
       declare(device("main", "file.log"));
-      cluster.reconfigure();
+      cluster.restartWithNewConfig();
       assertThat(new KvStore(admin, "app").read("db")).hasValue(OLD);
     }
   }

@@ -89,7 +89,7 @@ final class OptionalKeysIT {
   void checksAfterTheRestoreNeedNoScanCapability() {
     BaoApi admin = cluster.admin();
     admin.post("sys/namespaces/team");
-    new BaoSetup(admin).policy("app", BaoSetup.ALL_RIGHTS);
+    new BaoSetup(admin).policy("app", BaoSetup.ADMIN_HCL);
     JsonObject login = admin.post("auth/token/create", Json.of("policies", List.of("app"))).auth();
     Map<String, String> variables = operator.variables();
     variables.put("VAULT_TOKEN", login.get("client_token").getAsString());

@@ -199,7 +199,7 @@ final class RestoreIT {
   void everyNodeUsesRestoredPoliciesAfterThePrintedSteps() {
     BaoSetup setup = new BaoSetup(production.admin());
     setup.policy("reader", "path \"app/*\" { capabilities = [\"read\"] }");
-    String token = production.admin().createToken("reader");
+    String token = production.admin().createTokenWithPolicy("reader");
     assertThat(cli(production, "production").run("snapshot").exitCode()).isZero();
     setup.policy("reader", "path \"app/*\" { capabilities = [\"deny\"] }");
     checkEveryNode(token, "app/db", 403);
@@ -393,6 +393,6 @@ final class RestoreIT {
   }
 
   private static List<String> keys() {
-    return LocalAws.shared().keys(BUCKET);
+    return LocalAws.shared().listObjectKeys(BUCKET);
   }
 }

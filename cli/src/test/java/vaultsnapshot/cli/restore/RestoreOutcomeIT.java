@@ -205,14 +205,14 @@ final class RestoreOutcomeIT {
 
   /** Widens the default policy, because a cluster with another policy isn't new. */
   private void useNewToken(OperatedCluster target, String type) {
-    new BaoSetup(target.admin()).policy("default", BaoSetup.ALL_RIGHTS);
+    new BaoSetup(target.admin()).policy("default", BaoSetup.ADMIN_HCL);
     variables.put(
         "VAULT_TOKEN",
         target.admin().createToken(Json.of("type", type, "policies", List.of("default"))));
   }
 
   private void awaitSecret() {
-    vault.await(secret);
+    vault.awaitReadable(secret);
   }
 
   /** Runs a restore or a pause that fails, and returns its output. */

@@ -275,13 +275,13 @@ final class RewrittenRestoreIT {
             ? "sys/rotate/root/"
             : "sys/rekey/";
     BaoAnswer answer = admin.put(path + "init", json("{'secret_shares':1,'secret_threshold':1}"));
-    String nonce = answer.content().get("nonce").getAsString();
+    String nonce = answer.dataOrBody().get("nonce").getAsString();
     for (String key : keys(cluster)) {
       answer = admin.put(path + "update", Json.of("key", key, "nonce", nonce));
     }
     return new ClusterKeys(
         cluster.keys().rootToken(),
-        List.of(answer.content().getAsJsonArray("keys_base64").get(0).getAsString()),
+        List.of(answer.dataOrBody().getAsJsonArray("keys_base64").get(0).getAsString()),
         1);
   }
 

@@ -44,7 +44,8 @@ final class RollbackAfterRotationIT {
 
     node.unseal(vault.cluster().keys());
 
-    vault.await(NEWER);
+    // Only the backup has this policy.
+    vault.awaitReadable(NEWER);
   }
 
   @Test

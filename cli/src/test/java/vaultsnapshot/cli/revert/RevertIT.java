@@ -328,7 +328,7 @@ final class RevertIT {
 
   @Test
   void recoveredEntityLeavesTheGroupsThatDenyNothing() {
-    vault.policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.putPolicy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
     vault.write("auth/userpass/users/leaver", "{'password':'p'}");
     String id = vault.identity("entity", "leaver", "{'policies':'narrow'}");
     vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "leaver");
@@ -356,7 +356,7 @@ final class RevertIT {
 
   @Test
   void recreatedEntityKeepsTheDenialOfARecreatedAncestorGroup() {
-    vault.policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.putPolicy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
     vault.write("auth/userpass/users/nested", "{'password':'p'}");
     String id = vault.identity("entity", "nested", "{'policies':'narrow'}");
     vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "nested");
@@ -707,7 +707,7 @@ final class RevertIT {
     vault.enable("issuing", "pki");
     vault.write("issuing/roles/web", "{}");
     vault.identity("group", "denied", "{}");
-    vault.policy("denying", "path \"a\" { capabilities = [\"deny\"] }");
+    vault.putPolicy("denying", "path \"a\" { capabilities = [\"deny\"] }");
     String[] paths = {
       "issuing/roles/web", "identity/group/name/denied", "sys/policies/acl/denying"
     };

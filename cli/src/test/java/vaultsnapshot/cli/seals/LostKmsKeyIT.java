@@ -113,7 +113,7 @@ final class LostKmsKeyIT {
   @Test
   void timeOfS3IsShown() {
     String late = "prod/20200101T000000Z.snap";
-    AWS.put(vault.bucket, late, Path.of(oldSnapshot));
+    AWS.putObject(vault.bucket, late, Path.of(oldSnapshot));
     Instant stored =
         AWS.s3().headObject(head -> head.bucket(vault.bucket).key(late)).lastModified();
     assertThat(cli.answer(recoveryKeys, "verify", late, "--decrypt").assertExitCode(0).err())

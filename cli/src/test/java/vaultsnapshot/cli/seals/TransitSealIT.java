@@ -276,7 +276,7 @@ final class TransitSealIT {
             "limited",
             "path \"%s\" { capabilities = [\"%s\"] }"
                 .formatted(path, String.join("\", \"", capabilities)));
-    return cluster.admin().createToken("limited");
+    return cluster.admin().createTokenWithPolicy("limited");
   }
 
   @Test

@@ -255,7 +255,7 @@ final class AlteredSnapshotsIT {
       bucket = Buckets.newBucket("prod");
       for (String key : keysIn(original)) {
         LocalAws.shared()
-            .copy(original.get("SNAPSHOT_BUCKET"), key, bucket.get("SNAPSHOT_BUCKET"), key);
+            .copyObject(original.get("SNAPSHOT_BUCKET"), key, bucket.get("SNAPSHOT_BUCKET"), key);
       }
 
       assertQuiet(script(other, "restore newest --copy --no-backup" + CONFIRM));

@@ -385,8 +385,8 @@ final class HistoryIT {
     Path server = Product.chosen().program();
     Files.writeString(folder.resolve("server"), "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(server));
     assertThat(step("tar -czf cli.tar.gz vault-snapshot-1.0").exitCode()).isZero();
-    LocalAws.shared().put(bucket, "vault-snapshot.tar.gz", folder.resolve("cli.tar.gz"));
-    LocalAws.shared().put(bucket, server.getFileName().toString(), folder.resolve("server"));
+    LocalAws.shared().putObject(bucket, "vault-snapshot.tar.gz", folder.resolve("cli.tar.gz"));
+    LocalAws.shared().putObject(bucket, server.getFileName().toString(), folder.resolve("server"));
     List<String> steps =
         Pattern.compile("(?m)^ {8}run: \\|\\n((?: {10}.*\\n)+)")
             .matcher(workflow())
@@ -496,7 +496,7 @@ final class HistoryIT {
 
   private String store(String name, byte[] content) throws IOException {
     if (storage == Storage.S3) {
-      LocalAws.shared().put(bucket, "vault/" + name, content);
+      LocalAws.shared().putObject(bucket, "vault/" + name, content);
     } else {
       Path file = Path.of(history(), name);
       Files.createDirectories(file.getParent());

@@ -18,10 +18,10 @@ final class SnapshotDownloadsIT {
   @Test
   void seriesNeedsOneHeadPerSnapshotAndReusesItsConnections() {
     LocalAws aws = LocalAws.shared();
-    String bucket = aws.newBucket("series");
+    String bucket = aws.createUniqueBucket("series");
     for (int hour = 0; hour < SNAPSHOTS; hour++) {
       String key = "prod/20251224T%02d0000Z.snap".formatted(hour);
-      aws.put(bucket, key, OpenableSnapshots.file("snapshot.snap"));
+      aws.putObject(bucket, key, OpenableSnapshots.file("snapshot.snap"));
     }
     CommandRunner cli =
         new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));

@@ -464,7 +464,7 @@ final class SetupIT {
         Json.of(
             "policy",
             "path \"*\" { capabilities = [\"read\"] }\npath \"sys/policies/*\" { capabilities = [\"create\", \"read\", \"update\"] }"));
-    variables.put("VAULT_TOKEN", admin.createToken("half"));
+    variables.put("VAULT_TOKEN", admin.createTokenWithPolicy("half"));
     cli = new TestCommandLine(variables);
     String state = state();
     assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
@@ -475,7 +475,7 @@ final class SetupIT {
 
   @Test
   void deniedReadNamesItsPath() {
-    variables.put("VAULT_TOKEN", admin.createToken("default"));
+    variables.put("VAULT_TOKEN", admin.createTokenWithPolicy("default"));
     cli = new TestCommandLine(variables);
     assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains(POLICY, ROLE).doesNotContainIgnoringCase("recover");

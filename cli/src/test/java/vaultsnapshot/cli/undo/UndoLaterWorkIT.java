@@ -45,7 +45,7 @@ final class UndoLaterWorkIT {
     vault = new OperatedCluster(1);
     vault.enable("auth/approle", "approle");
     vault.enable("auth/userpass", "userpass");
-    vault.policy("all", BaoSetup.ALL_RIGHTS);
+    vault.putPolicy("all", BaoSetup.ADMIN_HCL);
   }
 
   /** Returns the snapshots before and after an incident, and then the options. */
@@ -358,7 +358,7 @@ final class UndoLaterWorkIT {
 
     LocalNode node = vault.cluster().leader();
     vault.cluster().restart(node);
-    vault.await("sys/quotas/rate-limit/limited");
+    vault.awaitReadable("sys/quotas/rate-limit/limited");
     assertThat(vault.read("sys/quotas/rate-limit/limited", "path")).isEqualTo("limited/");
   }
 
@@ -408,7 +408,7 @@ final class UndoLaterWorkIT {
     vault.enable("auth/staff", "userpass");
     vault.write("auth/staff/users/admin", "{'password':'secret','token_policies':'all'}");
     String[] incident = around(() -> vault.move("auth/staff", "auth/moved"), "--dry-run");
-    String token = vault.tokenOfLogin("auth/moved/login/admin", "{'password':'secret'}");
+    String token = vault.logInForToken("auth/moved/login/admin", "{'password':'secret'}");
     String child = vault.admin().withToken(token).post("auth/token/create").token();
 
     for (String own : List.of(token, child)) {

@@ -70,7 +70,7 @@ final class SamDeployIT {
   @Test
   void newEnvironmentDeploysFromAnEmptyFileAndSavesParameters() throws Exception {
     build();
-    String bucket = LocalAws.shared().newBucket("artifacts");
+    String bucket = LocalAws.shared().createUniqueBucket("artifacts");
     SamConfig empty = SamConfig.read(Files.writeString(file, "")).in("eu");
     DeployDefaults.addTo(empty.withSetting("s3_bucket", bucket), LocalAws.REGION).write();
 

@@ -28,7 +28,7 @@ public interface CopySeal {
   }
 
   static CopySeal kms() {
-    return new Aes(wrapped -> LocalAws.shared().decrypt(wrapped));
+    return new Aes(wrapped -> LocalAws.shared().kmsDecrypt(wrapped));
   }
 
   /**

@@ -128,7 +128,7 @@ public final class KeyedCluster implements AutoCloseable {
           .map(Base64.getDecoder()::decode)
           .orElseGet(() -> KeyHunter.combine(shares));
     }
-    return LocalAws.shared().decrypt(wrapped);
+    return LocalAws.shared().kmsDecrypt(wrapped);
   }
 
   /** Enables an audit device, and returns its log. */
@@ -159,10 +159,10 @@ public final class KeyedCluster implements AutoCloseable {
         product == Product.VAULT ? "sys/rekey-recovery-key" : "sys/rotate/recovery";
     String path = unseal == Unseal.AUTO ? recoveryKeys : unsealKeys;
     JsonObject status =
-        admin.put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)).content();
+        admin.put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)).dataOrBody();
     String nonce = status.get("nonce").getAsString();
     for (String share : shares) {
-      status = admin.put(path + "/update", Json.of("key", share, "nonce", nonce)).content();
+      status = admin.put(path + "/update", Json.of("key", share, "nonce", nonce)).dataOrBody();
     }
     return Json.texts(status, "keys_base64");
   }

@@ -10,7 +10,7 @@ public final class Buckets {
   private Buckets() {}
 
   public static Map<String, String> newBucket(String cluster) {
-    String bucket = LocalAws.shared().newBucket("recover");
+    String bucket = LocalAws.shared().createUniqueBucket("recover");
     return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);
   }
 
@@ -24,6 +24,6 @@ public final class Buckets {
   }
 
   public static void put(Map<String, String> bucket, String key, Path file) {
-    LocalAws.shared().put(bucket.get("SNAPSHOT_BUCKET"), key, file);
+    LocalAws.shared().putObject(bucket.get("SNAPSHOT_BUCKET"), key, file);
   }
 }

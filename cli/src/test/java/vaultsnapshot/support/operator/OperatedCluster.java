@@ -91,7 +91,7 @@ public final class OperatedCluster implements AutoCloseable {
     write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
   }
 
-  /** Returns what {@link #putSecret} has written. */
+  /** Returns the field {@code value} of a KV v2 secret in {@code secret/}. */
   public String getSecret(String name) {
     return read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
   }
@@ -105,7 +105,7 @@ public final class OperatedCluster implements AutoCloseable {
   }
 
   /** Waits until a path can be read. */
-  public void await(String path) {
+  public void awaitReadable(String path) {
     admin().awaitStatus(path, 200);
   }
 
@@ -124,7 +124,7 @@ public final class OperatedCluster implements AutoCloseable {
   }
 
   /** Creates or replaces an ACL policy. */
-  public void policy(String name, String hcl) {
+  public void putPolicy(String name, String hcl) {
     new BaoSetup(admin()).policy(name, hcl);
   }
 
@@ -172,7 +172,7 @@ public final class OperatedCluster implements AutoCloseable {
   }
 
   /** Logs in, and returns the token. */
-  public String tokenOfLogin(String path, String body, Object... values) {
+  public String logInForToken(String path, String body, Object... values) {
     return logIn(path, body, values).get("client_token").getAsString();
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -16,7 +17,13 @@ public final class Rewrites {
   /** Prepares a rewrite for a target cluster that has every built-in plugin. */
   public static SnapshotRewriter prepare(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
       throws IOException {
-    return new SnapshotRewriter(source, target, purpose, _ -> Set.of(""), Optional.empty());
+    return prepare(source, target, purpose, _ -> Set.of(""));
+  }
+
+  public static SnapshotRewriter prepare(
+      OpenSnapshot source, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
+      throws IOException {
+    return new SnapshotRewriter(source, target, purpose, plugins, Optional.empty());
   }
 
   /** Returns the rewritten archive. */

@@ -54,7 +54,7 @@ final class LoadBalancerIT {
   @BeforeAll
   static void backUpBeforeAnyRestore() throws Exception {
     cluster = LocalCluster.builder().nodes(3).advertising(UNREACHABLE.address()).start();
-    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
+    role = new BaoSetup(cluster.admin()).createSnapshotAppRole("backup");
     for (int i = 0; i < 3; i++) {
       try (Relay ofConnections = Relay.balancing(cluster.addresses());
           FaultProxy ofRequests =
@@ -114,7 +114,7 @@ final class LoadBalancerIT {
 
   private static Outcome checkAndBackUp(URI balancer) throws Exception {
     try (BackupFixture backup = new BackupFixture(1, folder)) {
-      backup.logInTo(cluster, role);
+      backup.useAppRole(cluster, role);
       backup.with("VAULT_ADDR", balancer.toString());
       return new Outcome(
           backup.check(BackupFixture.scheduled("2026-11-22T02:00:00Z")),

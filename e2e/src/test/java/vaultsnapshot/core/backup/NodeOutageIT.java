@@ -221,7 +221,7 @@ final class NodeOutageIT {
 
   private static BackupFixture function(String address) {
     BackupFixture function = new BackupFixture(1, folder);
-    function.logInTo(cluster, role);
+    function.useAppRole(cluster, role);
     return function.with("VAULT_ADDR", address);
   }
 
@@ -250,7 +250,7 @@ final class NodeOutageIT {
                 .nodes(3)
                 .advertising(SERVERS.add(new RefusingPort()).address())
                 .start());
-    role = new BaoSetup(cluster.admin()).snapshotRole("backup");
+    role = new BaoSetup(cluster.admin()).createSnapshotAppRole("backup");
     cluster.admin().post("sys/mounts/secret", Json.of("type", "kv"));
     commands = new OutageCommands(cluster, folder);
     ROUTES.put("listed nodes", cluster.vaultAddress());

@@ -96,7 +96,7 @@ public final class SearchBench {
           new SnapshotName(
                   "bench", now.minus(Duration.ofHours(age).plusMinutes(30)), Optional.empty())
               .key();
-      LocalAws.shared().put(BUCKET, key, file);
+      LocalAws.shared().putObject(BUCKET, key, file);
       if (age == 0) {
         System.out.printf(
             "Each of the %d snapshots has %s.%n", SNAPSHOTS, Amounts.size(Files.size(file)));

@@ -30,7 +30,7 @@ record DemoCluster(LocalCluster vault) {
 
   /** Creates the login and the bucket, and returns the function's variables. */
   Map<String, String> install() {
-    BaoSetup.AppRole role = new BaoSetup(vault.admin()).snapshotRole("snapshot");
+    BaoSetup.AppRole role = new BaoSetup(vault.admin()).createSnapshotAppRole("snapshot");
     JsonObject credentials = new JsonObject();
     credentials.addProperty("role_id", role.roleId());
     credentials.addProperty("secret_id", role.secretId());

@@ -497,7 +497,7 @@ public final class Drill implements AutoCloseable {
 
   private void replicate() {
     objects(bucket)
-        .forEach(object -> aws.copy(bucket, object.key(), bucket + "-replica", object.key()));
+        .forEach(object -> aws.copyObject(bucket, object.key(), bucket + "-replica", object.key()));
   }
 
   private Stream<S3Object> objects(String name) {

@@ -84,7 +84,7 @@ final class DrillAccount implements AutoCloseable {
   }
 
   private List<String> objects() {
-    return aws.keys(BUCKET);
+    return aws.listObjectKeys(BUCKET);
   }
 
   /** Downloads the snapshots that the directory doesn't have yet. */
@@ -101,7 +101,7 @@ final class DrillAccount implements AutoCloseable {
   /** Leaves the bucket's objects only in the replica. */
   void loseRegion() {
     for (String key : objects()) {
-      aws.copy(BUCKET, key, REPLICA, key);
+      aws.copyObject(BUCKET, key, REPLICA, key);
       aws.s3().deleteObject(delete -> delete.bucket(BUCKET).key(key));
     }
   }

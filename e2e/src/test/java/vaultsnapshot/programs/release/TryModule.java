@@ -192,7 +192,7 @@ public final class TryModule {
   }
 
   private BaoSetup.AppRole createOwnSecret() throws IOException {
-    BaoSetup.AppRole role = new BaoSetup(vault.admin()).snapshotRole("snapshot");
+    BaoSetup.AppRole role = new BaoSetup(vault.admin()).createSnapshotAppRole("snapshot");
     JsonObject secret = Json.of("role_id", role.roleId(), "secret_id", role.secretId());
     secret.addProperty("ca_cert", project.read("vault-ca.pem"));
     aws.secretsManager()

@@ -64,7 +64,7 @@ final class AwsIamLoginIT {
     folder = WorkFolder.temporary("iam");
     cluster = LocalCluster.builder().product(Product.VAULT).start();
     globalSts = startSts("us-east-1");
-    BaoSetup.AppRole role = new BaoSetup(cluster.admin()).snapshotRole("snapshot");
+    BaoSetup.AppRole role = new BaoSetup(cluster.admin()).createSnapshotAppRole("snapshot");
     LocalAws aws = LocalAws.shared();
     SecretStore store = new SecretStore(aws.secretsManager(), "iam-" + UUID.randomUUID());
     String content = Json.of("role_id", role.roleId(), "secret_id", role.secretId()).toString();

@@ -96,9 +96,9 @@ public final class LocalAws implements AutoCloseable {
         .build();
   }
 
-  /** Creates a versioned bucket whose name starts with this word, and returns the name. */
-  public String newBucket(String purpose) {
-    String name = purpose + "-" + UUID.randomUUID();
+  /** Creates a versioned bucket with this prefix and a random suffix, and returns its name. */
+  public String createUniqueBucket(String prefix) {
+    String name = prefix + "-" + UUID.randomUUID();
     createBucket(name);
     return name;
   }
@@ -111,25 +111,25 @@ public final class LocalAws implements AutoCloseable {
         request.bucket(name).versioningConfiguration(status -> status.status("Enabled")));
   }
 
-  public void put(String bucket, String key, Path file) {
+  public void putObject(String bucket, String key, Path file) {
     s3.putObject(request -> request.bucket(bucket).key(key), file);
   }
 
-  public void put(String bucket, String key, byte[] content) {
+  public void putObject(String bucket, String key, byte[] content) {
     s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromBytes(content));
   }
 
-  public void put(String bucket, String key, String text) {
+  public void putObject(String bucket, String key, String text) {
     s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString(text));
   }
 
-  public void copy(String bucket, String key, String toBucket, String toKey) {
+  public void copyObject(String bucket, String key, String toBucket, String toKey) {
     s3.copyObject(copy ->
         copy.sourceBucket(bucket).sourceKey(key).destinationBucket(toBucket).destinationKey(toKey));
   }
 
   /** Returns the keys of a bucket's current objects. */
-  public List<String> keys(String bucket) {
+  public List<String> listObjectKeys(String bucket) {
     return s3.listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
         .map(S3Object::key)
         .toList();
@@ -142,8 +142,8 @@ public final class LocalAws implements AutoCloseable {
     }
   }
 
-  /** Decrypts what any of the KMS keys has encrypted. */
-  public byte[] decrypt(byte[] ciphertext) {
+  /** Decrypts with the KMS key that the ciphertext identifies. */
+  public byte[] kmsDecrypt(byte[] ciphertext) {
     try (KmsClient kms = client(KmsClient.builder())) {
       return kms.decrypt(request -> request.ciphertextBlob(SdkBytes.fromByteArray(ciphertext)))
           .plaintext()

@@ -16,7 +16,7 @@ import vaultsnapshot.support.servers.Waiting;
 final class LocalstackProcessIT {
   @Test
   void dataIsNotInAFolderThatUsersShare() {
-    String bucket = LocalAws.shared().newBucket("folder");
+    String bucket = LocalAws.shared().createUniqueBucket("folder");
     assertThat(Path.of("/tmp/localstack-s3-storage", bucket)).doesNotExist();
   }
 

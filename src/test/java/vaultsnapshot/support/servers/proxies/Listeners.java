@@ -60,7 +60,7 @@ public final class Listeners implements AutoCloseable {
 
   /** Restarts the server with the added listeners, and starts nginx. */
   public void start() {
-    cluster.reconfigure();
+    cluster.restartWithNewConfig();
     Nginx.start(
         folder,
         lastGatewayPort,

@@ -7,9 +7,9 @@ import vaultsnapshot.support.servers.LocalProcess;
 import vaultsnapshot.support.servers.LoopbackPorts;
 import vaultsnapshot.support.servers.WorkFolder;
 
-/** Starts a real nginx, which ends when its folder is closed. */
+/** Starts a real nginx. Closing the {@link WorkFolder} stops it. */
 final class Nginx {
-  /** Without a master, there is only one process to end, and it keeps the user who starts it. */
+  /** With master_process off, nginx is a single process, and doesn't switch users. */
   private static final String CONFIGURATION =
       """
       daemon off;

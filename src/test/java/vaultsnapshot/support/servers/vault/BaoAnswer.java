@@ -28,8 +28,8 @@ public record BaoAnswer(int status, JsonObject body) {
     return data().get(field).getAsString();
   }
 
-  /** Returns the body's {@code data}, or the whole body if it has none, as under {@code sys/}. */
-  public JsonObject content() {
+  /** Returns the body's {@code data}, or the body itself, as some endpoints have none. */
+  public JsonObject dataOrBody() {
     return Json.object(body, "data").orElse(body);
   }
 
@@ -38,7 +38,7 @@ public record BaoAnswer(int status, JsonObject body) {
     return body.getAsJsonObject("auth");
   }
 
-  /** Returns the token of a login. */
+  /** Returns {@code auth.client_token}. */
   public String token() {
     return auth().get("client_token").getAsString();
   }

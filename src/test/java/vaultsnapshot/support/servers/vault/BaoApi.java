@@ -105,7 +105,7 @@ public final class BaoApi {
   }
 
   /** Creates a child token with this policy and {@code default}. */
-  public String createToken(String policy) {
+  public String createTokenWithPolicy(String policy) {
     return createToken(Json.of("policies", List.of(policy)));
   }
 

@@ -14,7 +14,7 @@ public final class BaoSetup {
   public static final String SNAPSHOT_POLICY = "snapshot";
 
   /** An administrator's policy. */
-  public static final String ALL_RIGHTS =
+  public static final String ADMIN_HCL =
       "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
 
   private static final Gson GSON = new Gson();
@@ -34,8 +34,8 @@ public final class BaoSetup {
     policy(SNAPSHOT_POLICY, InstallGuide.read().policy().hcl());
   }
 
-  /** Creates an AppRole with the manual's policy, in a new auth method at {@code approle/}. */
-  public AppRole snapshotRole(String name) {
+  /** Enables AppRole at {@code approle/}, and creates a role with the manual's snapshot policy. */
+  public AppRole createSnapshotAppRole(String name) {
     snapshotPolicy();
     enableAuth("approle", "approle");
     return appRole("approle", name, List.of(SNAPSHOT_POLICY), Map.of());

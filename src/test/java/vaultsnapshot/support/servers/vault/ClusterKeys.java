@@ -15,7 +15,7 @@ public record ClusterKeys(
     this(rootToken, unsealKeys, threshold, List.of());
   }
 
-  /** Returns as many unseal keys as a node or the CLI needs. */
+  /** Returns the first {@code threshold} unseal keys. */
   public List<String> quorum() {
     return unsealKeys.subList(0, threshold);
   }

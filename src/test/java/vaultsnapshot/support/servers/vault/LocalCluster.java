@@ -205,7 +205,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Restarts a single node with the builder's current settings, and waits until it is active. */
-  public void reconfigure() {
+  public void restartWithNewConfig() {
     LocalNode node = nodes.getFirst();
     node.kill();
     node.configure(List.of());

@@ -199,9 +199,12 @@ public final class ItemPart {
     String name = source.name().substring(source.name().indexOf('/') + 1);
     return Json.text(fields, "hmac_key")
         .filter(key -> type.form() == Form.APP_ROLE && !key.isEmpty())
-        .map(
-            key -> HexFormat.of().formatHex(Sha256.hmac(key.getBytes(UTF_8), name.getBytes(UTF_8))))
-        .map(hash -> source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hash + "/");
+        .map(key ->
+            source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
+  }
+
+  private static String hmac(String key, String text) {
+    return HexFormat.of().formatHex(Sha256.hmac(key.getBytes(UTF_8), text.getBytes(UTF_8)));
   }
 
   /**

@@ -104,7 +104,7 @@ public final class StoredItem {
    * that {@link #fields} returns.
    */
   public StoredItem withFields(JsonObject fields) {
-    byte[] content = rules().unflatten(fields).toString().getBytes(UTF_8);
+    byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
     StoredItem copy = of(source(), content, first.takenAt());
     records.forEach(copy.records::putIfAbsent);
     copy.companions.putAll(companions);
@@ -230,7 +230,7 @@ public final class StoredItem {
   }
 
   /** Returns how the fields of this type of item are compared and stored. */
-  public Fields rules() {
+  public Fields fieldRules() {
     return source().type().fields();
   }
 

@@ -345,7 +345,7 @@ final class AccessIT {
 
   @Test
   void restoreSaysThatItEndsTheOwnRenewedToken() {
-    vault.policy("all", BaoSetup.ALL_RIGHTS);
+    vault.putPolicy("all", BaoSetup.ADMIN_HCL);
     List<String> tokens =
         Stream.of("8s", "1h")
             .map(ttl -> vault.admin().createToken(Json.of("policies", List.of("all"), "ttl", ttl)))

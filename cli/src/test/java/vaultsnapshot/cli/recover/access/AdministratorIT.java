@@ -80,7 +80,7 @@ final class AdministratorIT {
         "{'role_id':'%s','bind_secret_id':false,'token_bound_cidrs':'127.0.0.0/8','token_policies':'%s'}",
         name,
         policies);
-    return vault.tokenOfLogin(mount + "/login", "{'role_id':'%s'}", name);
+    return vault.logInForToken(mount + "/login", "{'role_id':'%s'}", name);
   }
 
   private void useNewToken(JsonObject settings) {

@@ -160,7 +160,7 @@ final class ExactIdsIT {
           "sys/mounts/partly");
       // The server deletes the public keys when it next looks for expired ones, as after a restore.
       vault.admin().restore(Path.of(vault.snapshot()), false);
-      vault.await("kv/shared");
+      vault.awaitReadable("kv/shared");
 
       planWithoutTheMethod =
           vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run", "--json");
@@ -553,7 +553,7 @@ final class ExactIdsIT {
 
   @Test
   void commandDoesNotLockItselfOut() {
-    vault.policy("admin", BaoSetup.ALL_RIGHTS);
+    vault.putPolicy("admin", BaoSetup.ADMIN_HCL);
     String operator = person("operator", "{}");
     vault.identity("group", "operators", "{'policies':'admin'}");
     vault.identity("entity", "gone", "{}");

@@ -30,7 +30,7 @@ final class MissingRestrictionsIT {
     vault = new OperatedCluster(1);
     vault.enable("auth/userpass", "userpass");
     vault.enable("auth/approle", "approle");
-    vault.policy("no-hr", "path \"hr/*\" { capabilities = [\"deny\"] }");
+    vault.putPolicy("no-hr", "path \"hr/*\" { capabilities = [\"deny\"] }");
     addUser("Disabled", "{'disabled':true}");
     addUser("plain", "{'policies':'default'}");
     addUser("kept", "{'disabled':true}");

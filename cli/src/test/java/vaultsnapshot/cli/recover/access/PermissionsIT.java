@@ -53,7 +53,7 @@ final class PermissionsIT {
   private static TestCommandLine with(String policy) {
     String name = "operator" + ++policies;
     vault.admin().post("sys/policies/acl/" + name, Json.of("policy", policy));
-    return vault.withToken(vault.admin().createToken(name));
+    return vault.withToken(vault.admin().createTokenWithPolicy(name));
   }
 
   private static TestCommandLine with(RequiredCapabilities task, String... mounts) {

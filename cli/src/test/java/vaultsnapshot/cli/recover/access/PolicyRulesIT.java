@@ -296,7 +296,7 @@ final class PolicyRulesIT {
 
   private static String logIn(String user, String policies) {
     vault.write(USERS + user, "{'password':'p','token_policies':'%s'}", policies);
-    return vault.tokenOfLogin("auth/userpass/login/" + user, "{'password':'p'}");
+    return vault.logInForToken("auth/userpass/login/" + user, "{'password':'p'}");
   }
 
   private static String entityOf(String token) {

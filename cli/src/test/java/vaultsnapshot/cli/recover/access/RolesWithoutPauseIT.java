@@ -109,10 +109,10 @@ final class RolesWithoutPauseIT {
 
   @Test
   void tokenThatCannotWriteTheRoleKeepsThePause() {
-    vault.policy(
+    vault.putPolicy(
         "operator",
         "path \"sys/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
-    String token = vault.admin().createToken("operator");
+    String token = vault.admin().createTokenWithPolicy("operator");
 
     assertThat(
             JsonPlan.of(run(vault.withToken(token), "undo", "--json --dry-run"), 0)

@@ -117,7 +117,7 @@ final class AdviceIT {
     for (String namespace : List.of("team", "again")) {
       vault.write("sys/namespaces/" + namespace, "{}");
       vault.write(namespace + "/sys/mounts/kv", "{'type':'kv','options':{'version':'2'}}");
-      vault.await(namespace + "/kv/config");
+      vault.awaitReadable(namespace + "/kv/config");
       vault.write(namespace + "/kv/data/db", "{'data':{'value':'right'}}");
     }
   }
@@ -218,7 +218,7 @@ final class AdviceIT {
   void disabledMountInANamespaceNeedsNoRightsOnTheWholeNamespace() {
     Map<String, Set<String>> rules =
         new HashMap<>(RequiredCapabilities.PAUSE.rulesIn("team/", List.of("gone/")));
-    vault.policy("operator", RequiredCapabilities.policy(rules));
+    vault.putPolicy("operator", RequiredCapabilities.policy(rules));
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("operator"));
     TestCommandLine cli = new TestCommandLine(variables);

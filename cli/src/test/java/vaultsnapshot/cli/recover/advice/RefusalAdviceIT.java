@@ -42,7 +42,7 @@ final class RefusalAdviceIT {
     Stream.of("root", "between", "late", "file").forEach(mount -> vault.enable(mount, "kv2"));
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/mounts/kv", "{'type':'kv','options':{'version':'2'}}");
-    vault.await("team/kv/config");
+    vault.awaitReadable("team/kv/config");
     putInAll("good", "old");
     putInAll("bad", "old");
     cluster.backUpUntil(1);

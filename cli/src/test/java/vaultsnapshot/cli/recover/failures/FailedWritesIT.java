@@ -41,7 +41,6 @@ import vaultsnapshot.support.servers.vault.Product;
 /** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
 @Tag("both-products")
 final class FailedWritesIT {
-  private static final String ADMIN = BaoSetup.ALL_RIGHTS;
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static FaultyConnection connection;
   private static String accessor;
@@ -78,7 +77,7 @@ final class FailedWritesIT {
         "{'role_id':'%s','bind_secret_id':false,'token_bound_cidrs':'127.0.0.0/8','token_policies':'%s'}",
         name,
         policies);
-    return vault.tokenOfLogin("auth/approle/login", "{'role_id':'%s'}", name);
+    return vault.logInForToken("auth/approle/login", "{'role_id':'%s'}", name);
   }
 
   @ParameterizedTest
@@ -308,12 +307,12 @@ final class FailedWritesIT {
     String group = "identity/group/name/" + name;
     String entity = vault.identity("entity", name, "{}");
     vault.alias(entity, accessor, name);
-    vault.admin().post(policy, Json.of("policy", throughGroup ? ADMIN : "# nothing"));
+    vault.admin().post(policy, Json.of("policy", throughGroup ? BaoSetup.ADMIN_HCL : "# nothing"));
     vault.write(policy + "z", "{'policy':'# right'}");
     vault.write(group, "{'policies':'%s'}", name);
     String token = logIn(throughGroup ? "default" : name);
     String snapshot = vault.snapshot();
-    vault.admin().post(policy, Json.of("policy", ADMIN));
+    vault.admin().post(policy, Json.of("policy", BaoSetup.ADMIN_HCL));
     vault.write(group, "{'member_entity_ids':'%s'}", throughGroup ? entity : "");
     vault.write(policy + "z", "{'policy':'# wrong'}");
     vault.write(role, "{'token_ttl':60}");
@@ -334,7 +333,7 @@ final class FailedWritesIT {
     vault.alias(vault.identity("entity", name, "{'disabled':true}"), accessor, name);
     String snapshot = vault.snapshot();
     vault.identity("entity", name, "{'disabled':false}");
-    vault.admin().post(policy, Json.of("policy", ADMIN));
+    vault.admin().post(policy, Json.of("policy", BaoSetup.ADMIN_HCL));
 
     JsonPlan result =
         JsonPlan.of(
@@ -413,10 +412,14 @@ final class FailedWritesIT {
       pair.write(policy, "{'policy':'# narrow','cas_required':true,'cas':-1}");
       pair.identity("entity", "ann", "{}");
       String snapshot = pair.snapshot();
-      pair.admin().post(policy, Json.of("policy", ADMIN, "cas", 1));
+      pair.admin().post(policy, Json.of("policy", BaoSetup.ADMIN_HCL, "cas", 1));
       pair.delete("identity/entity/name/ann");
       BaoApi standby =
-          pair.cluster().standbys().getFirst().api().withToken(pair.admin().createToken(name));
+          pair.cluster()
+              .standbys()
+              .getFirst()
+              .api()
+              .withToken(pair.admin().createTokenWithPolicy(name));
       standby.awaitStatus("sys/mounts", 200);
 
       assertThat(pair.undo(snapshot).assertExitCode(0).output()).doesNotContain("restart");

@@ -255,7 +255,7 @@ final class SafeAdviceIT {
     String key = Json.texts(created, "key_shares").getFirst();
     vault.write("sys/namespaces/" + name + "/unseal", "{'key':'%s'}", key);
     vault.write(name + "/sys/mounts/kv", "{'type':'kv-v2'}");
-    vault.await(name + "/kv/config");
+    vault.awaitReadable(name + "/kv/config");
     put(name + "/kv/data/db", "right");
     String snapshot = vault.snapshot();
     put(name + "/kv/data/db", "wrong");

@@ -45,9 +45,9 @@ final class EverydayIncidentsIT {
     cluster.backUpUntil(3);
 
     vault.delete("sys/policies/acl/reader");
-    vault.policy("renamed", READER);
+    vault.putPolicy("renamed", READER);
     vault.write("sys/mounts/plain/tune", "{'options':{'version':'2'}}");
-    vault.await("plain/data/db");
+    vault.awaitReadable("plain/data/db");
     vault.delete("before/a", "before/b");
     vault.move("before", "after");
 
@@ -91,7 +91,7 @@ final class EverydayIncidentsIT {
   private static void createIntactSecrets() {
     cluster.put("intact", "retired");
     cluster.put("intact", "right");
-    vault.policy("reader", READER);
+    vault.putPolicy("reader", READER);
     Map.of("plain", "kv1", "expiring", "kv2").forEach(vault::enable);
     vault.write("plain/db", "{'value':'right'}");
     vault.write("expiring/data/db", "{'data':{'value':'right'}}");

@@ -96,7 +96,7 @@ final class LateIncidentsIT {
                 .split(" "))
         .forEach(name -> cluster.put(name, "right"));
     vault.write("plain/job", "{'value':'right'}");
-    vault.policy("search", "path \"secret/data/web/*\" { capabilities = [\"read\"] }");
+    vault.putPolicy("search", "path \"secret/data/web/*\" { capabilities = [\"read\"] }");
     vault.enable("auth/people", "userpass");
     vault.write("auth/people/users/bob", "{'password':'right','token_policies':'search'}");
     vault.write("auth/people/users/ann", "{'password':'right'}");

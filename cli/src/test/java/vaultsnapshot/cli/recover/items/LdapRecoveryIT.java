@@ -166,7 +166,7 @@ final class LdapRecoveryIT {
   }
 
   private static TestCommandLine operator(String capabilitiesInAuth) {
-    vault.policy(
+    vault.putPolicy(
         "operator",
         """
         path "sys/*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }

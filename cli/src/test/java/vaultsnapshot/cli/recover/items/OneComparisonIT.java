@@ -201,7 +201,7 @@ final class OneComparisonIT {
     List.of("same", "changed").forEach(name -> vault.write("upgraded/" + name, "{'a':'old'}"));
     String before = vault.snapshot();
     vault.write("sys/mounts/upgraded/tune", "{'options':{'version':'2'}}");
-    vault.await("upgraded/data/same");
+    vault.awaitReadable("upgraded/data/same");
     vault.write("upgraded/data/changed", "{'data':{'a':'new'}}");
 
     assertThat(vault.diff(before))
@@ -236,7 +236,7 @@ final class OneComparisonIT {
     String before = vault.snapshot();
     vault.delete("own/metadata/config");
     vault.write("own/config", "{'max_versions':3}");
-    String token = vault.admin().createToken("own");
+    String token = vault.admin().createTokenWithPolicy("own");
 
     assertThat(
             vault

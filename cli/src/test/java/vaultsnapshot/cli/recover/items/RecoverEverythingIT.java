@@ -149,12 +149,12 @@ final class RecoverEverythingIT {
             ? "sys/rekey/"
             : "sys/rotate/root/";
     JsonObject answer =
-        admin.post(path + "init", json("{'secret_shares': 1, 'secret_threshold': 1}")).content();
+        admin.post(path + "init", json("{'secret_shares': 1, 'secret_threshold': 1}")).dataOrBody();
     for (String key : cluster.keys().quorum()) {
       answer =
           admin
               .post(path + "update", json("{'key': '%s', 'nonce': %s}", key, answer.get("nonce")))
-              .content();
+              .dataOrBody();
     }
     return List.of(answer.get("keys_base64").getAsString());
   }

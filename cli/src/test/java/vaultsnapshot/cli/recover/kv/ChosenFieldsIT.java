@@ -230,7 +230,7 @@ final class ChosenFieldsIT {
   @Test
   void unreadableValueIsRefused() {
     String command = overwrite("denied", false) + " --yes";
-    vault.policy(
+    vault.putPolicy(
         "blind",
         "path \"secret/data/*\" { capabilities = [\"update\"] }\npath \"secret/metadata/*\" { capabilities = [\"read\"] }");
     assertThat(
@@ -311,7 +311,7 @@ final class ChosenFieldsIT {
     assumeTrue(Product.chosen() == Product.OPENBAO, "Needs namespaces");
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/mounts/apps", "{'type':'kv-v2'}");
-    vault.await("team/apps/config");
+    vault.awaitReadable("team/apps/config");
     Stream.of(1, 2).forEach(value -> vault.write("team/apps/data/db", "{'data':{'a':%d}}", value));
     withoutKeys("recover team/apps/db --live-version 1 --yes").assertExitCode(0);
     assertThat(vault.read("team/apps/data/db").get("data")).isEqualTo(json("{'a':1}"));

@@ -152,14 +152,14 @@ final class CommonIncidentsIT {
   @Test
   void limitedTokenNeedsTheRightHostButNoUndelete() {
     vault.delete("kv/data/limited");
-    vault.policy(
+    vault.putPolicy(
         "app",
 """
 path "kv/data/*" { capabilities = ["read", "update"] }
 path "kv/metadata/*" { capabilities = ["read"] }\
 """);
     Map<String, String> limited = new HashMap<>(variables);
-    limited.put("VAULT_TOKEN", vault.admin().createToken("app"));
+    limited.put("VAULT_TOKEN", vault.admin().createTokenWithPolicy("app"));
     CommandRunner app = new CommandRunner(limited);
 
     app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "staging")

@@ -488,7 +488,7 @@ final class FieldsAndVersionsIT {
 
   @Test
   void tokenWithoutTheDefaultPolicyCanChooseAVersion() {
-    vault.policy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
+    vault.putPolicy("secrets", "path \"secret/*\" { capabilities = [\"read\", \"update\"] }");
     JsonObject request = Json.of("policies", List.of("secrets"), "no_default_policy", true);
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.admin().createToken(request));

@@ -57,7 +57,7 @@ final class LargeSecretIT {
   private static void restartWith(Optional<Integer> limit) {
     LIMITS.remove(SETTING);
     limit.ifPresent(strings -> LIMITS.addProperty(SETTING, strings));
-    vault.cluster().reconfigure();
+    vault.cluster().restartWithNewConfig();
   }
 
   private static Result recover() {

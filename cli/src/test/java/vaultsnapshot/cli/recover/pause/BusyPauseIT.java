@@ -224,7 +224,7 @@ final class BusyPauseIT {
   }
 
   private static TestCommandLine withoutMetrics() {
-    vault.policy(
+    vault.putPolicy(
         "no-metrics",
         """
         path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }

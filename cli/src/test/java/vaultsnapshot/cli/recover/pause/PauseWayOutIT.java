@@ -130,7 +130,7 @@ final class PauseWayOutIT {
   void pauseEndsWithOneLoginFromAnotherMachine(String token, int exitCode, int machine)
       throws Exception {
     Machine.assumeLinux("several loopback addresses");
-    vault.policy(
+    vault.putPolicy(
         "quotas",
         "path \"sys/quotas/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
     vault.write(USER, "{'password':'secret','token_policies':'quotas'}");
@@ -160,7 +160,7 @@ final class PauseWayOutIT {
   @ValueSource(strings = {CONFIG, LIMITS + "/all"})
   void administratorsEndPauseIsSuggestedForWhatATokenCantReset(String readOnly) throws Exception {
     vault.write(LIMITS + "/all", "{'rate':5000}");
-    vault.policy(
+    vault.putPolicy(
         "partial",
         """
         path "sys/quotas/*" { capabilities = ["create", "read", "update", "delete", "list"] }

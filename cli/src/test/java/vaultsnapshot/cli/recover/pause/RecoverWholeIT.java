@@ -60,7 +60,6 @@ import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 /** Brings an auth method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {
-  private static final String ADMIN = BaoSetup.ALL_RIGHTS;
 
   @TempDir private static Path folder;
   @AutoClose private static LocalCluster cluster;
@@ -245,8 +244,8 @@ final class RecoverWholeIT {
     @BeforeAll
     static void killAndEndThePause() throws InterruptedException {
       api.delete("sys/auth/userpass");
-      new BaoSetup(api).policy("admin", ADMIN);
-      String token = api.createToken("admin");
+      new BaoSetup(api).policy("admin", BaoSetup.ADMIN_HCL);
+      String token = api.createTokenWithPolicy("admin");
       colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
       CommandLineProcess.Running running =
           new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
@@ -317,7 +316,7 @@ final class RecoverWholeIT {
     @Test
     void restoreWithATokenThatTheBackupLacksNamesEndPause() {
       TestCommandLine lockedOut =
-          new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createToken("admin"))));
+          new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createTokenWithPolicy("admin"))));
 
       assertThat(lockedOut.run(List.of(), restore())).isEqualTo(ExitCode.FAILED);
 
@@ -381,8 +380,10 @@ final class RecoverWholeIT {
     assertThat(cli.out()).doesNotContain("Warning");
 
     new BaoSetup(api)
-        .policy("blind", ADMIN + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
-    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createToken("blind"))));
+        .policy(
+            "blind",
+            BaoSetup.ADMIN_HCL + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
+    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createTokenWithPolicy("blind"))));
 
     assertThat(recover("--dry-run")).as(cli::err).isZero();
     assertThat(cli.out())

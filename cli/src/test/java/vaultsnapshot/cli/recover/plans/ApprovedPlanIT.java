@@ -129,7 +129,7 @@ final class ApprovedPlanIT {
             Json.of(
                 "policy",
                 "path \"%s/+/a\" { capabilities = [\"read\", \"update\"] }".formatted(name)));
-    String token = vault.admin().createToken(name);
+    String token = vault.admin().createTokenWithPolicy(name);
 
     JsonPlan result = JsonPlan.of(apply(vault.withToken(token), "recover"), evicts ? 3 : 0);
     assertThat(result.status()).isEqualTo(evicts ? "out-of-date" : "complete");

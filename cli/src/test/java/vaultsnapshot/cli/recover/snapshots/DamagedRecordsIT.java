@@ -411,9 +411,9 @@ final class DamagedRecordsIT {
   @Test
   @Tag("openbao-only")
   void historyNamesUnreadableItemsAndKeepsItsExitCode() {
-    String bucket = LocalAws.shared().newBucket("damaged");
+    String bucket = LocalAws.shared().createUniqueBucket("damaged");
     Map.of("main/20251224T130000Z.snap", healthy, "main/20251224T140000Z.snap", withBadItems)
-        .forEach((key, file) -> LocalAws.shared().put(bucket, key, Path.of(file)));
+        .forEach((key, file) -> LocalAws.shared().putObject(bucket, key, Path.of(file)));
     CommandRunner cli =
         new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
 

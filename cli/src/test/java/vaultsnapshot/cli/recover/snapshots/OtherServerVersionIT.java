@@ -85,7 +85,7 @@ final class OtherServerVersionIT {
     addUser("five");
     String older = vault.snapshot();
     vault.delete("auth/five/users/five");
-    vault.policy(
+    vault.putPolicy(
         "blind",
         """
         path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }

@@ -37,6 +37,7 @@ import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.snapshots.Rewrites;
 
 /**
  * Compares {@link ProductOptions} with both servers. A new version with a new option fails here.
@@ -310,12 +311,8 @@ final class ProductOptionsIT {
 
   private static RewriteReport move(OpenSnapshot snapshot, Product from) throws IOException {
     Plugin.Catalog plugins = name -> name.equals("secret/agent_registry") ? Set.of() : Set.of("");
-    return new SnapshotRewriter(
-            snapshot,
-            ORDINARY.get(other(from)),
-            SnapshotRewriter.Purpose.MOVE,
-            plugins,
-            Optional.empty())
+    return Rewrites.prepare(
+            snapshot, ORDINARY.get(other(from)), SnapshotRewriter.Purpose.MOVE, plugins)
         .report();
   }
 

@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -125,13 +124,9 @@ final class SnapshotRewriterTest {
     Plugin.Catalog allButKv = plugin -> plugin.equals("secret/kv") ? Set.of() : Set.of("");
 
     RewriteReport kept =
-        new SnapshotRewriter(
-                with, without, SnapshotRewriter.Purpose.MOVE, allButKv, Optional.empty())
-            .report();
+        Rewrites.prepare(with, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
     RewriteReport lost =
-        new SnapshotRewriter(
-                without, without, SnapshotRewriter.Purpose.MOVE, allButKv, Optional.empty())
-            .report();
+        Rewrites.prepare(without, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
 
     assertThat(kept.leftOut()).isEmpty();
     assertThat(kept.tasks())
