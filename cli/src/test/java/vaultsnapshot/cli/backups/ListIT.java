@@ -31,8 +31,7 @@ final class ListIT {
     Instant stored =
         aws.s3().listObjectsV2(list -> list.bucket(bucket)).contents().getFirst().lastModified();
     Map<String, String> variables = new HashMap<>(aws.environment());
-    variables.putAll(
-        Map.of("PATH", System.getenv("PATH"), "SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
+    variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
 
     assertThat(
             new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " list", _ -> ""))

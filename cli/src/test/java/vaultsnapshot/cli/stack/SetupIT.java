@@ -532,8 +532,7 @@ final class SetupIT {
     LocalAws aws = LocalAws.shared();
     aws.createBucket(stack);
     variables.putAll(aws.environment());
-    variables.putAll(
-        Map.of("PATH", System.getenv("PATH"), "SNAPSHOT_BUCKET", stack, "CLUSTER_NAME", "main"));
+    variables.putAll(Map.of("SNAPSHOT_BUCKET", stack, "CLUSTER_NAME", "main"));
     String screen =
         new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " snapshot", _ -> "");
     assertThat(screen)
@@ -654,8 +653,6 @@ final class SetupIT {
     variables.putAll(awsVariables);
     variables.putAll(
         Map.of(
-            "PATH",
-            System.getenv("PATH"),
             "HOME",
             folder.toString(),
             "NO_COLOR",

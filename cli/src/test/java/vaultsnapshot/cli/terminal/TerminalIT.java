@@ -156,8 +156,7 @@ final class TerminalIT {
                 recipe.getFirst(),
                 String.join(" ", KEYS.subList(0, 3)),
                 recipe.getLast());
-    Map<String, String> variables =
-        Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString());
+    Map<String, String> variables = Map.of("HOME", folder.toString());
 
     assertThat(new Terminal(folder, variables).run(commands, _ -> ""))
         .contains("The keys decrypt the whole snapshot")

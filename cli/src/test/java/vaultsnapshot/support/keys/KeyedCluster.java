@@ -202,8 +202,6 @@ public final class KeyedCluster implements AutoCloseable {
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(
         Map.of(
-            "PATH",
-            System.getenv("PATH"),
             "HOME",
             folder.path().toString(),
             "SERVER",

@@ -106,7 +106,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   /** Waits until a path can be read. */
   public void awaitReadable(String path) {
-    admin().awaitStatus(path, 200);
+    Waiting.until(path + " can be read", Duration.ofMinutes(1), () -> has(path));
   }
 
   public void delete(String... paths) {
