@@ -1,7 +1,6 @@
 package vaultsnapshot.core.vault;
 
 import java.io.IOException;
-import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.vault.http.OpenResponse;
 import vaultsnapshot.core.vault.http.RequestSender;
@@ -14,9 +13,6 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * for its own errors.
  */
 final class UploadResponseReader implements RequestSender.Reader<VaultResponse> {
-  /** A gateway that sends these has only stopped waiting. */
-  private static final Set<Integer> TIMEOUTS = Set.of(408, 499);
-
   /** Only an active node restores, and it reads the whole snapshot into a temporary file first. */
   private static final Pattern BEFORE_ANY_CHANGE =
       Pattern.compile(
@@ -28,7 +24,7 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
   @Override
   public VaultResponse read(OpenResponse open) throws IOException {
     // Note the status first, because reading a gateway's own 403 throws.
-    isRefusal = open.status() / 100 == 4 && !TIMEOUTS.contains(open.status());
+    isRefusal = VaultException.isClientError(open.status());
     VaultResponse response = open.read();
     if (response.hasErrors() && BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
       isRefusal = true;

@@ -71,11 +71,16 @@ public sealed class VaultException extends ExplainedException {
     return this;
   }
 
-  /**
-   * Returns whether Vault or a gateway has rejected the request with a 4xx status. With 408, 460
-   * and 499, gateways report a timeout or a closed connection instead.
-   */
+  /** Returns whether Vault or a gateway has rejected the request with a 4xx status. */
   public boolean isClientError() {
+    return isClientError(status);
+  }
+
+  /**
+   * Returns whether this HTTP status rejects a request. With 408, 460 and 499, gateways report a
+   * timeout or a closed connection instead.
+   */
+  public static boolean isClientError(int status) {
     return status / 100 == 4 && status != 408 && status != 460 && status != 499;
   }
 

@@ -72,6 +72,7 @@ final class RestoreTest {
     "500, failed to create temp snapshot file, UNCHANGED",
     "500, local node not active but active cluster node not found, UNCHANGED",
     "408, timeout, UNCLEAR",
+    "460, '', UNCLEAR",
     "499, '', UNCLEAR",
     "500, failed to get the response, UNCLEAR",
     "500, internal error, UNCLEAR",
