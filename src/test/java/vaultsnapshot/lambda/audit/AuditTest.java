@@ -321,11 +321,15 @@ final class AuditTest {
   @Test
   void recordFromBeforeAnUpgradeCausesNoProblem() throws Exception {
     audit(NOW);
-    String key = bucket.catalog().auditRecordKey(NOW);
+    removePeriodsFromRecord(NOW);
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems()).isEmpty();
+  }
+
+  private void removePeriodsFromRecord(Instant auditTime) {
+    String key = bucket.catalog().auditRecordKey(auditTime);
     JsonObject record = Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
     assertThat(record.remove("retention")).isNotNull();
     bucket.put(key, record.toString().getBytes(UTF_8), Map.of());
-    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems()).isEmpty();
   }
 
   @Test
@@ -349,6 +353,45 @@ final class AuditTest {
     bucket.expiring(2, 14, 20, 30);
     bucket.remove(snapshot(MONTHLY));
     assertThat(audit(time("20261107T120000Z")).problems()).as("fewer days").isEmpty();
+  }
+
+  /** The next audit finds it missing when it is 28 or 47 hours old. */
+  @ParameterizedTest
+  @ValueSource(ints = {4, 23})
+  void deletionOfASnapshotThatIsTooYoungForTheLifecycleRuleIsReported(int hoursOld)
+      throws Exception {
+    Instant first = time(HOURLY).plus(Duration.ofHours(hoursOld));
+    addHourlySnapshotsAfter(time(HOURLY));
+    audit(first);
+    bucket.delete(snapshot(HOURLY));
+    bucket.delete(receipt(HOURLY));
+    assertThat(audit(first.plus(Duration.ofDays(1))).problems())
+        .filteredOn(problem -> problem.subject().equals("prod/"))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("deleted before", HOURLY));
+  }
+
+  private void addHourlySnapshotsAfter(Instant time) throws Exception {
+    for (int hours : List.of(1, 2, 3)) {
+      snapshots.add(time.plus(Duration.ofHours(hours)));
+    }
+  }
+
+  /** The records of earlier versions don't say which periods applied. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void snapshotThatExpiredJustBeforeRetentionWasRaisedIsNotMissing(boolean recordHasPeriods)
+      throws Exception {
+    Instant first = time("20261105T120000Z");
+    audit(first);
+    if (!recordHasPeriods) {
+      removePeriodsFromRecord(first);
+    }
+    bucket.remove(snapshot(HOURLY));
+    bucket.remove(receipt(HOURLY));
+    settings = FakeBucket.settings("7,14,60,400");
+    bucket.expiring(7, 14, 60, 400);
+    assertThat(audit(first.plus(Duration.ofDays(1))).problems()).isEmpty();
   }
 
   @Test
