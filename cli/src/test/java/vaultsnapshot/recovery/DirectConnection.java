@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.vault.SnapshotApi;
 
 /** Reaches a test cluster with its root token and unseal keys, without any prompt. */
 record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryFolder)
@@ -46,7 +47,7 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   @Override
   public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
       throws IOException, InterruptedException {
-    return session.unpackTo(file, _ -> {});
+    return new SnapshotApi(session).unpackTo(file, _ -> {});
   }
 
   @Override

@@ -38,6 +38,7 @@ import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.UndoRun;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.vault.DataApi;
 
 /** Plans and applies both commands without {@code cli}. Each needs a pause and an API write. */
 @Tag("both-products")
@@ -68,7 +69,7 @@ final class PlanAndApplyIT {
     Selection paths = Selection.of(List.of(WantedPath.of("auth/web/"), WantedPath.of("kv/web")));
     RecoveryRequest request =
         new RecoveryRequest(
-            connection.logIn().data(""),
+            DataApi.of(connection.logIn(), ""),
             paths,
             paths,
             Selection.of(List.of()),

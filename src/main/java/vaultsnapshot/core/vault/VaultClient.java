@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.tasks.ParallelCalls;
@@ -27,14 +26,12 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.core.vault.login.LoginApi;
-import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
  * Calls the HTTP API of Vault and OpenBao.
  *
  * <p>A request is retried only if no node has processed it. Every call ends at the client's
- * deadline, except for the calls of the {@code DataApi} from {@link #data}, which each have their
- * own timeout.
+ * deadline, except for the calls of the CLI's {@code DataApi}, which each have their own timeout.
  *
  * <p>Use one client for each run, on one thread. There are two exceptions: any thread may call
  * {@link SnapshotDownload#abort}, and several threads may share a {@code DataApi}.
@@ -58,7 +55,7 @@ public final class VaultClient implements AutoCloseable {
   /**
    * Creates a client that supports every auth method except {@code aws}.
    *
-   * @param parallelism how many requests of the API from {@link #data} may be in flight at once
+   * @param parallelism how many data reads, writes and deletes may be in flight at once
    */
   public VaultClient(VaultSettings settings, int parallelism, Instant deadline) {
     this(newSender(settings, parallelism, deadline), _ -> new JsonObject());
@@ -105,7 +102,8 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.with(wait), awsSigner);
   }
 
-  VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
+  /** Returns a copy of this client whose requests only the pinned node may receive, if any. */
+  public VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
     return new VaultClient(sender.pinnedTo(pin), awsSigner);
   }
 
@@ -114,12 +112,13 @@ public final class VaultClient implements AutoCloseable {
     return sender.settings().addresses();
   }
 
-  /** Returns how many requests of the API from {@link #data} may be in flight at once. */
+  /** Returns how many data reads, writes and deletes may be in flight at once. */
   public int parallelism() {
     return sender.transport().parallelism();
   }
 
-  RequestSender sender() {
+  /** Returns the sender, on which the CLI builds its own requests. */
+  public RequestSender sender() {
     return sender;
   }
 
@@ -156,7 +155,7 @@ public final class VaultClient implements AutoCloseable {
     return new ClusterDiscovery(addresses(), sender).findOrDiagnose();
   }
 
-  /** Chooses the configured address for {@link #data(URI, Secret, String)}. Sends no token. */
+  /** Chooses the configured address for data reads and writes. Sends no token. */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     return new ClusterDiscovery(addresses(), sender).chooseAddress();
@@ -233,22 +232,6 @@ public final class VaultClient implements AutoCloseable {
   /** Returns the API for a single node, such as seal status, init and unseal. */
   public SystemApi system() {
     return new SystemApi(sender);
-  }
-
-  /**
-   * Returns the API that reads and writes secrets and other data with {@code token}, at the first
-   * configured address. Several threads may share it.
-   *
-   * @param namespace the Vault namespace to which the API's paths are relative, without a trailing
-   *     slash; empty for the root namespace
-   */
-  public DataApi data(Secret token, String namespace) {
-    return data(addresses().getFirst(), token, namespace);
-  }
-
-  /** Returns the same API at another address, which must be trusted. */
-  public DataApi data(URI address, Secret token, String namespace) {
-    return new DataApi(sender, address, VaultToken.given(token), namespace);
   }
 
   /**

@@ -1,29 +1,11 @@
 package vaultsnapshot.core.vault;
 
-import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.LongConsumer;
-import vaultsnapshot.core.archive.ArchiveVerifier;
-import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.UnpackedArchive;
-import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.stream.CopyingInputStream;
-import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.http.ActiveNodePin;
-import vaultsnapshot.core.vault.http.OpenResponse;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -59,110 +41,9 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault, active, token);
   }
 
-  /**
-   * Returns a copy of this session whose requests all go to one node: the node that is active when
-   * the copy sends its first request. They don't follow a change of leader. See {@link
-   * ActiveNodePin}.
-   */
-  public VaultSession pinned() {
-    return new VaultSession(vault.pinnedTo(Optional.of(new ActiveNodePin())), node, token);
-  }
-
-  public VaultSession unpinned() {
-    return new VaultSession(vault.pinnedTo(Optional.empty()), node, token);
-  }
-
-  public boolean isPinned() {
-    return vault.sender().pin().isPresent();
-  }
-
-  /**
-   * Opens this many connections in advance and leaves them in the pool, so that later concurrent
-   * requests don't have to connect first.
-   */
-  public void openConnections(int count) throws IOException, InterruptedException {
-    if (count == 0) {
-      return;
-    }
-    // Leave the response unread during the recursive call. It occupies its connection, which forces
-    // the next request to use another connection.
-    try (OpenResponse unread =
-        vault
-            .sender()
-            .send(node.address(), VaultRequest.of(VaultOperation.SEAL_STATUS), open -> open)) {
-      openConnections(count - 1);
-      unread.read();
-    }
-  }
-
   /** Returns the API for Raft peers and restores. */
   public RaftApi raft() {
     return new RaftApi(vault.sender(), node.address(), token);
-  }
-
-  /**
-   * Returns the API that reads and writes data at the active node with this session's token. See
-   * {@link VaultClient#data}.
-   */
-  public DataApi data(String namespace) {
-    return new DataApi(vault.sender(), node.address(), token, namespace);
-  }
-
-  /**
-   * Sends a request, and returns the response's {@code data} object. Returns empty if Vault refuses
-   * the request with a 4xx status other than 429, as for an unknown path or a missing permission.
-   */
-  public Optional<JsonObject> read(VaultOperation operation)
-      throws VaultException, InterruptedException {
-    VaultResponse response = send(operation);
-    return isRefused(response) ? Optional.empty() : Optional.of(response.requireData());
-  }
-
-  /**
-   * Returns the node's in-flight requests, as a map from request ID to a text such as "PUT
-   * secret/app". Returns empty before Vault 1.10, or if the token may not see them.
-   */
-  public Optional<Map<String, String>> runningRequests()
-      throws VaultException, InterruptedException {
-    VaultResponse response = send(VaultOperation.RUNNING_REQUESTS);
-    if (isRefused(response)) {
-      return Optional.empty();
-    }
-    JsonObject all =
-        response.requireSuccess().json().orElseThrow(() -> response.lacks("JSON object"));
-    Map<String, String> requests = new HashMap<>();
-    for (String id : all.keySet()) {
-      JsonObject request = Json.objectOrEmpty(all, id);
-      requests.put(
-          id,
-          Json.text(request, "request_method").orElse("")
-              + " "
-              + Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", ""));
-    }
-    return Optional.of(requests);
-  }
-
-  /**
-   * Returns the node's {@code sys/metrics}, or empty if the node refuses to show them to this
-   * token.
-   */
-  public Optional<JsonObject> metrics() throws VaultException, InterruptedException {
-    VaultResponse response = send(VaultOperation.METRICS);
-    return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
-  }
-
-  /** Returns the time of the node's clock, in whole seconds. */
-  public Optional<Instant> serverTime() throws VaultException, InterruptedException {
-    return vault
-        .sender()
-        .send(node.address(), VaultRequest.of(VaultOperation.HEALTH))
-        .json()
-        .flatMap(health -> Json.wholeNumber(health, "server_time_utc"))
-        .map(Instant::ofEpochSecond);
-  }
-
-  private static boolean isRefused(VaultResponse response) {
-    return response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
   }
 
   /**
@@ -195,42 +76,6 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     RequestSender sender = vault.sender();
     Duration stall = sender.settings().timeouts().stall();
     return sender.send(node.address(), request, open -> new SnapshotDownload(open, stall));
-  }
-
-  /**
-   * Downloads a snapshot to {@code out}, and verifies it on the way.
-   *
-   * @param onBytes the callback that receives the number of bytes downloaded so far
-   */
-  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
-      throws IOException, InterruptedException {
-    return download(
-        onBytes, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
-  }
-
-  /**
-   * Downloads and verifies a snapshot, and unpacks it into {@code file}. The file must be empty,
-   * and the caller closes it.
-   */
-  public UnpackedArchive unpackTo(StagedFile file, LongConsumer onBytes)
-      throws IOException, InterruptedException {
-    return download(onBytes, archive -> new UnpackedArchive(archive, file));
-  }
-
-  @FunctionalInterface
-  private interface Reader<T> {
-    T read(InputStream archive) throws IOException;
-  }
-
-  private <T> T download(LongConsumer onBytes, Reader<T> reader)
-      throws IOException, InterruptedException {
-    try (SnapshotDownload download = download()) {
-      InputStream archive = new ProgressInputStream(download, onBytes);
-      return BoundedCall.run(
-          () -> reader.read(archive), vault.sender().deadline(), download::abort);
-    } catch (DamagedArchiveException damaged) {
-      throw damaged.ofRunningCluster();
-    }
   }
 
   /**
@@ -315,7 +160,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  private VaultResponse send(VaultOperation operation) throws VaultException, InterruptedException {
+  /** Sends a request with the token, and returns the response, whatever its status. */
+  public VaultResponse send(VaultOperation operation) throws VaultException, InterruptedException {
     return vault.sender().send(node.address(), request(operation));
   }
 

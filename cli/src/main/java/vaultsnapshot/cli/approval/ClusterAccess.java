@@ -19,7 +19,6 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
@@ -30,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.vault.DataApi;
 
 /** Gives a command access to the cluster that it changes, and decrypts that cluster's snapshots. */
 public record ClusterAccess(
@@ -59,7 +59,7 @@ public record ClusterAccess(
 
   /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
   public DataApi api() throws IOException, InterruptedException {
-    return vault.data(address(), ClusterLogin.token(context), context.namespace());
+    return DataApi.of(vault, address(), ClusterLogin.token(context), context.namespace());
   }
 
   public URI address() throws IOException, InterruptedException {

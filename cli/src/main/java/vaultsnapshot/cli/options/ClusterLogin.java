@@ -12,13 +12,13 @@ import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.vault.DataApi;
 
 /** Connects to the cluster at {@code VAULT_ADDR} with the user's Vault token. */
 public final class ClusterLogin {
@@ -46,7 +46,7 @@ public final class ClusterLogin {
                 "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
                     .formatted(QUOTA_WAIT.toSeconds()));
     return vault.with(
-        new RateLimitWait(QUOTA_WAIT, node -> isPaused(vault.data(node, token, "")), note));
+        new RateLimitWait(QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), note));
   }
 
   /**

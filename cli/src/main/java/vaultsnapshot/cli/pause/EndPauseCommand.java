@@ -16,12 +16,12 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseEnd;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.vault.DataApi;
 
 /** Ends a pause that a killed {@code recover} or {@code undo} left behind. */
 @Command(
@@ -62,7 +62,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.connect(context)) {
       try {
-        return end(ClusterLogin.logIn(context, vault).data(""));
+        return end(DataApi.of(ClusterLogin.logIn(context, vault), ""));
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
@@ -147,8 +147,7 @@ public final class EndPauseCommand implements Callable<Integer> {
   private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
     for (URI address : vault.addresses()) {
       try {
-        if (vault
-                .data(address, ClusterLogin.token(context), "")
+        if (DataApi.of(vault, address, ClusterLogin.token(context), "")
                 .answerTo(ClientPause.ADDED_LIMIT)
                 .status()
             == 429) {

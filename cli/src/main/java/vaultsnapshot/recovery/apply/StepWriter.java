@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.AcceptedWrites;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.vault.AcceptedWrites;
 
 /**
  * Performs the writes of one plan step, and records the result of each. It rejects any item path

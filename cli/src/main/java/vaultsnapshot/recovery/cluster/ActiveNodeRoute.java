@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.vault.Pinning;
 
 /** Makes sure that the requests of a pause or a restore reach the active node, and no standby. */
 public final class ActiveNodeRoute {
@@ -46,12 +47,12 @@ public final class ActiveNodeRoute {
 
   private static Optional<VaultSession> pin(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
-    if (cluster.isPinned() || target.standbys().isEmpty()) {
+    if (Pinning.isPinned(cluster) || target.standbys().isEmpty()) {
       return Optional.of(cluster);
     }
     return cluster.vault().alternatesWithStandbys(cluster.node())
         ? Optional.empty()
-        : Optional.of(cluster.pinned());
+        : Optional.of(Pinning.pinned(cluster));
   }
 
   private static ExplainedException refusal(

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Finds out when Raft autopilot runs its periodic health check, called a tick here. It polls
@@ -35,8 +35,8 @@ public final class AutopilotTick {
   public AutopilotTick(VaultSession cluster, Polling time) {
     // Don't wait and retry when a rate limit quota rejects a poll, because a delayed response says
     // nothing about the time of a tick.
-    this.api = cluster.with(RateLimitWait.none()).data("").within(ANSWER_LIMIT);
-    this.patientApi = cluster.data("");
+    this.api = DataApi.of(cluster.with(RateLimitWait.none()), "").within(ANSWER_LIMIT);
+    this.patientApi = DataApi.of(cluster, "");
     this.time = time;
   }
 

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The result of checking that a cluster's mounts respond. A mount whose plugin is missing is still
@@ -43,7 +43,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     List<String> unchecked = new ArrayList<>();
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
-        DataApi api = cluster.data(namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
+        DataApi api = DataApi.of(cluster, namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
         try {
           for (String path : mounts(api)) {
             calls.add(
@@ -65,7 +65,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
     if (openBao) {
-      namespaces.addAll(cluster.data("").namespaces());
+      namespaces.addAll(DataApi.of(cluster, "").namespaces());
     }
     return namespaces;
   }

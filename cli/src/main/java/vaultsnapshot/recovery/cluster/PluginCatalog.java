@@ -10,6 +10,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.vault.StatusApi;
 
 /** The plugins of a cluster, built in or registered. */
 public final class PluginCatalog implements Plugin.Catalog {
@@ -20,7 +21,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   private final Optional<JsonObject> catalog;
 
   public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
-    catalog = cluster.read(VaultOperation.PLUGINS);
+    catalog = new StatusApi(cluster).read(VaultOperation.PLUGINS);
   }
 
   public boolean isKnown() {

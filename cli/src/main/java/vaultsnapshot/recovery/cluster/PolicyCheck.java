@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The result of checking that a cluster can parse its policies. Vault parses a policy on first use,
@@ -31,7 +31,7 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
     // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
     // restored snapshot has brought back.
     VaultSession cluster = session.with(RateLimitWait.upTo(MountCheck.ANSWER_LIMIT));
-    DataApi api = cluster.data("").within(MountCheck.ANSWER_LIMIT);
+    DataApi api = DataApi.of(cluster, "").within(MountCheck.ANSWER_LIMIT);
     List<String> namespaces;
     try {
       namespaces = MountCheck.namespaces(cluster, openBao);

@@ -13,6 +13,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.StatusApi;
 
 /**
  * Watches the active node's in-flight requests.
@@ -101,7 +102,8 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   }
 
   private Optional<Map<String, String>> list() throws VaultException, InterruptedException {
-    Optional<Map<String, String>> all = cluster.within(ANSWER_LIMIT).runningRequests();
+    Optional<Map<String, String>> all =
+        new StatusApi(cluster.within(ANSWER_LIMIT)).runningRequests();
     all.ifPresent(requests -> requests.values().removeIf(HARMLESS.asMatchPredicate()));
     return all;
   }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.StatusApi;
 
 /** The active node's clock, by which leases expire. This machine's clock can differ from it. */
 public final class ServerClock {
@@ -37,7 +38,9 @@ public final class ServerClock {
 
   private static Instant read(VaultSession cluster, Polling local)
       throws VaultException, InterruptedException {
-    return cluster.within(ANSWER_LIMIT).serverTime().orElseGet(local.clock()::instant);
+    return new StatusApi(cluster.within(ANSWER_LIMIT))
+        .serverTime()
+        .orElseGet(local.clock()::instant);
   }
 
   private static Polling set(Polling local, Instant now) {

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
@@ -69,7 +69,8 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
       // address is a load balancer's, or was guessed.
       boolean ownAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (ownAddress ? " (" + address + ")" : "");
-      DataApi api = cluster.at(cluster.node().withAddress(address)).data("").within(ANSWER_LIMIT);
+      DataApi api =
+          DataApi.of(cluster.at(cluster.node().withAddress(address)), "").within(ANSWER_LIMIT);
       if (!ownAddress || !isUnsealed(address)) {
         problems.add(new Problem(name, false));
       } else if (!polling.until(CATCHING_UP, () -> serves(api, expected))) {

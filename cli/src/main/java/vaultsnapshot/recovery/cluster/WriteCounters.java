@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.StatusApi;
 
 /**
  * Detects client writes by counting the active node's requests in {@code sys/metrics}. The Raft
@@ -190,9 +191,9 @@ public final class WriteCounters implements AutoCloseable {
   }
 
   private void probe() throws UnusableException, InterruptedException {
-    DataApi api = cluster.data("").within(ANSWER_LIMIT);
+    DataApi api = DataApi.of(cluster, "").within(ANSWER_LIMIT);
     try {
-      cluster.within(ANSWER_LIMIT).read(VaultOperation.LOOK_UP_TOKEN);
+      new StatusApi(cluster.within(ANSWER_LIMIT)).read(VaultOperation.LOOK_UP_TOKEN);
       api.delete(ClientPause.MARK);
       api.write(ClientPause.MARK, Json.of("probe", 1));
       api.write(ClientPause.MARK, Json.of("probe", 2));
@@ -205,8 +206,7 @@ public final class WriteCounters implements AutoCloseable {
   private MetricsInterval read() throws UnusableException, InterruptedException {
     try {
       MetricsInterval interval =
-          cluster
-              .within(ANSWER_LIMIT)
+          new StatusApi(cluster.within(ANSWER_LIMIT))
               .metrics()
               .flatMap(MetricsInterval::parse)
               .orElseThrow(() -> new UnusableException(Problem.UNREADABLE));

@@ -3,13 +3,13 @@ package vaultsnapshot.recovery.pause;
 import java.io.IOException;
 import java.time.Duration;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The running cluster, together with a fresh snapshot of it. Creating this object changes nothing
@@ -38,9 +38,9 @@ public record CurrentCluster(
    */
   public Task<DataApi> activeNode() {
     return Task.once(() ->
-        session
-            .at(session.within(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose())
-            .data(""));
+        DataApi.of(
+            session.at(session.within(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose()),
+            ""));
   }
 
   /**

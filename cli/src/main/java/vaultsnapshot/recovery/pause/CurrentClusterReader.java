@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Takes a snapshot of the running cluster when a plan first needs one, and reuses it until this
@@ -55,7 +56,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
         new PermissionCheck(
             session, mustPause ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
     TargetCluster target = check.run(() -> TargetCluster.read(session));
-    RateLimits limits = check.run(() -> RateLimits.read(session.data("")));
+    RateLimits limits = check.run(() -> RateLimits.read(DataApi.of(session, "")));
     if (mustPause) {
       check.run(() -> ClientPause.checkToken(session, limits));
     }

@@ -14,11 +14,11 @@ import java.util.function.BiConsumer;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Verifies the items that a pause has recovered, by reading them through Vault's API. A restore
@@ -130,7 +130,8 @@ public final class ItemReadBack {
       List<ExpectedItem> items,
       BiConsumer<ExpectedItem, VaultResponse> onAnswer)
       throws IOException, InterruptedException {
-    DataApi api = cluster.with(RateLimitWait.upTo(ANSWER_LIMIT)).data("").within(ANSWER_LIMIT);
+    DataApi api =
+        DataApi.of(cluster.with(RateLimitWait.upTo(ANSWER_LIMIT)), "").within(ANSWER_LIMIT);
     try {
       ParallelCalls.run(calls -> {
         for (ExpectedItem item : items) {

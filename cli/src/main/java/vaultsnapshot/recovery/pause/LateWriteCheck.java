@@ -11,6 +11,7 @@ import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.WriteCounters;
 import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.vault.Pinning;
 
 /** Detects the writes that the cluster has made since a pause attempt took its snapshot. */
 final class LateWriteCheck implements AutoCloseable {
@@ -95,7 +96,7 @@ final class LateWriteCheck implements AutoCloseable {
       for (int look = 0; look < LOOKS; look++) {
         Instant counted = counters.awaitEndOfInterval();
         List<String> running = requests.working();
-        if (cluster.isPinned()) {
+        if (Pinning.isPinned(cluster)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
           // in-flight requests prove nothing.
           cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node());

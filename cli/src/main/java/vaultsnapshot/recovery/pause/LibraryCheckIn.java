@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Checks in the service accounts that a recovery has left checked out in an LDAP library. The

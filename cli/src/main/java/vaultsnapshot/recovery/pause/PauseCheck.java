@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.Polling;
@@ -21,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The result of checking the cluster after a pause.
@@ -43,18 +43,20 @@ public record PauseCheck(
     Map<String, List<String>> problems = new LinkedHashMap<>();
     Set<Standbys.Expected> expected = new LinkedHashSet<>();
     for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
-      announcePolicy(cluster.data(policy.mount().namespace()), policy).ifPresent(expected::add);
+      announcePolicy(DataApi.of(cluster, policy.mount().namespace()), policy)
+          .ifPresent(expected::add);
     }
     // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
     // standby reload everything, and the standby then keeps any lockouts that it finds.
     for (MergedItem item : plan.items()) {
-      problems.put(item.path(), item.activate(cluster.data(item.mount().namespace())));
+      problems.put(item.path(), item.activate(DataApi.of(cluster, item.mount().namespace())));
       expected.add(Standbys.Expected.of(item.mount()));
     }
     // Handle the mounts that were moved aside first: a standby must learn that their old paths are
     // free before it can load the recovered mounts there.
     for (NamespacedMount mount : plan.merge().movedAside()) {
-      List<String> found = RestoredMount.announce(cluster.data(mount.namespace()), mount.entry());
+      List<String> found =
+          RestoredMount.announce(DataApi.of(cluster, mount.namespace()), mount.entry());
       if (!found.isEmpty()) {
         problems.put(mount.pathText(), found);
       }
@@ -62,7 +64,8 @@ public record PauseCheck(
     }
     for (NamespacedMount mount : plan.mounts()) {
       problems.put(
-          mount.pathText(), RestoredMount.activate(cluster.data(mount.namespace()), mount.entry()));
+          mount.pathText(),
+          RestoredMount.activate(DataApi.of(cluster, mount.namespace()), mount.entry()));
       expected.add(Standbys.Expected.of(mount));
     }
 
@@ -100,7 +103,7 @@ public record PauseCheck(
           if (identity.isPresent()) {
             String path = item.mount().entry().path() + identity.get().idPath();
             JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
-            announce(() -> cluster.data(item.mount().namespace()).write(path, unchanged));
+            announce(() -> DataApi.of(cluster, item.mount().namespace()).write(path, unchanged));
             expected.add(new Standbys.Expected(item.mount().namespace(), path, "id", change.id()));
           }
         }

@@ -41,6 +41,9 @@ import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.Pinning;
+import vaultsnapshot.vault.SnapshotApi;
 
 /**
  * Pauses the clients, takes a snapshot, adds the lost data to it, and restores it.
@@ -149,7 +152,7 @@ public final class PausedRestore {
       listener.reached(Stage.PAUSING);
       // Use the session that waits when it is rate limited, because the cluster's own quotas can
       // refuse the first request. That request exempts the paths that the pause needs.
-      pause.begin(beforePause.data("").within(ANSWER_LIMIT));
+      pause.begin(DataApi.of(beforePause, "").within(ANSWER_LIMIT));
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       sendUntilQuiet(beforePause.with(RateLimitWait.none()), pause, guard, options, polling, tick);
@@ -203,7 +206,7 @@ public final class PausedRestore {
     // it tries them last when it looks for the active node after the restore.
     anyNode.vault().findActiveNode(plan.target().addresses());
     VaultSession pinned = ActiveNodeRoute.forPause(anyNode, plan.target());
-    pinned.openConnections(CONNECTIONS);
+    Pinning.openConnections(pinned, CONNECTIONS);
     return pinned;
   }
 
@@ -243,8 +246,8 @@ public final class PausedRestore {
 
   private void requirePlannedLimits(VaultSession beforePause)
       throws IOException, InterruptedException {
-    ClientPause.requireNone(beforePause.data(""));
-    if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
+    ClientPause.requireNone(DataApi.of(beforePause, ""));
+    if (!RateLimits.read(DataApi.of(beforePause, "")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
           "Vault's rate limits have changed since the plan was made. Run the command again.");
     }
@@ -277,7 +280,7 @@ public final class PausedRestore {
           look.startCounting();
         }
         LateWriteCheck.Baseline snapshot = takeSnapshot(cluster, options, merged, tick);
-        pause.requireIntact(cluster.data("").within(ANSWER_LIMIT));
+        pause.requireIntact(DataApi.of(cluster, "").within(ANSWER_LIMIT));
         IoRunnable lateWriteCheck = () -> requireQuiet(look.since(snapshot), despiteWrites);
         restore.apply(
             () -> new ProgressInputStream(merged.open(), _ -> tick.run()),
@@ -304,7 +307,8 @@ public final class PausedRestore {
       VaultSession cluster, Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
-      UnpackedArchive content = cluster.within(DOWNLOAD_LIMIT).unpackTo(fresh, _ -> tick.run());
+      UnpackedArchive content =
+          new SnapshotApi(cluster.within(DOWNLOAD_LIMIT)).unpackTo(fresh, _ -> tick.run());
       SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
       try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.
@@ -363,7 +367,7 @@ public final class PausedRestore {
         ActiveNode active =
             limited.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
         List<VaultException> denials = new ArrayList<>();
-        state = pause.end(limited.at(active).data("").within(ANSWER_LIMIT), denials::add);
+        state = pause.end(DataApi.of(limited.at(active), "").within(ANSWER_LIMIT), denials::add);
         if (denials.isEmpty()) {
           return state;
         }

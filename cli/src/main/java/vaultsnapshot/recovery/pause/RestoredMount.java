@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
@@ -15,6 +14,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+import vaultsnapshot.vault.DataApi;
 
 /** Makes sure that a mount works after the restore that brings it back. */
 public final class RestoredMount {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.OldCluster;
@@ -13,6 +12,7 @@ import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Compares a snapshot with what may have changed since it was taken: the servers' configuration

@@ -24,7 +24,6 @@ import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.SystemApi.InitialKeys;
 import vaultsnapshot.core.vault.VaultClient;
@@ -42,6 +41,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * A Vault or OpenBao server on this machine that serves a snapshot's data and contacts no other
@@ -198,7 +198,7 @@ public final class TemporaryServer implements AutoCloseable {
       try {
         rewritten.run(
             new Restore(cluster, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME), () -> {});
-        DataApi api = cluster.data("");
+        DataApi api = DataApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter on a temporary
         // server.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {

@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Finds the requests that items still need after an undo has recovered them: CRL rebuilds for CAs,
@@ -31,7 +32,7 @@ record FollowUpFinder(
    * They are only reported, because a revocation can't be undone.
    */
   List<Leftover> findRevokedCas() throws IOException, InterruptedException {
-    LiveMounts live = new LiveMounts(cluster.session().data(""));
+    LiveMounts live = new LiveMounts(DataApi.of(cluster.session(), ""));
     Set<ItemRef> revoked =
         StoredIssuers.findRevoked(older, older.all(), this::isChosenAndDeleted, live).keySet();
     return revoked.stream()
@@ -61,7 +62,7 @@ record FollowUpFinder(
     Repairs repairs =
         new Repairs(
             older,
-            new LiveMounts(cluster.session().data("")),
+            new LiveMounts(DataApi.of(cluster.session(), "")),
             Optional.of(cluster.mounts()),
             (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
             role -> hasLostPassword(role, endsNow));

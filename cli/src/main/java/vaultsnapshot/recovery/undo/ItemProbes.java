@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.compare.Difference;
@@ -19,6 +18,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.Products;
 import vaultsnapshot.recovery.write.api.SystemComparer;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Reads settings, items and quotas from the running cluster to decide whether to write them. Each

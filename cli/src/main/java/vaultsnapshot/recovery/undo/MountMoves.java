@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
@@ -20,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Remount;
+import vaultsnapshot.vault.DataApi;
 
 /** Moves mounts back to their old paths, even if they have swapped paths. */
 public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent pause) {

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
@@ -47,6 +46,7 @@ import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Plans an undo: runs the three-way merge, chooses the API or a pause for each write, and refuses
@@ -153,7 +153,7 @@ public final class UndoPlanner {
             Notice.ofWholeMounts(pause.mounts()),
             0,
             () -> activeNode.run().ping())
-        .fittedTo(new LiveRights(cluster.session().data(""), older));
+        .fittedTo(new LiveRights(DataApi.of(cluster.session(), ""), older));
   }
 
   private RoleWrites replacePause(List<PlannedWrite> writes)

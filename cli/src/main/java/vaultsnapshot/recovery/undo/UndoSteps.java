@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
@@ -31,6 +30,7 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Builds the steps for the writes of an undo that go through the API. Most data writes aren't read
@@ -67,7 +67,7 @@ public final class UndoSteps {
     this.older = older;
     this.now = now;
     this.api = api;
-    this.own = Task.once(() -> OwnAccess.read(cluster.session().data("")));
+    this.own = Task.once(() -> OwnAccess.read(DataApi.of(cluster.session(), "")));
     this.probes = new ItemProbes(api, older, cluster.target().openBao());
   }
 

@@ -52,6 +52,7 @@ import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.vault.SnapshotApi;
 
 /**
  * A cluster behind nginx, which demands a header and adds a path. Both nodes advertise the gateway
@@ -119,7 +120,8 @@ final class GatewayIT {
           vault.login(
               vault.findActiveNode(), new Login.Token(new Secret(cluster.keys().rootToken())));
       for (int i = 0; i < 2; i++) {
-        assertThat(session.downloadTo(OutputStream.nullOutputStream(), _ -> {})).isNotNull();
+        assertThat(new SnapshotApi(session).downloadTo(OutputStream.nullOutputStream(), _ -> {}))
+            .isNotNull();
       }
     }
   }

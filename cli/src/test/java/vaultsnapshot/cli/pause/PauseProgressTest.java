@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.DataApi;
 
 final class PauseProgressTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -25,7 +25,7 @@ final class PauseProgressTest {
   void deniedEndAsksForAnAdministrator() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       cluster.deny("GET sys/quotas/");
-      DataApi api = cluster.session().data("");
+      DataApi api = DataApi.of(cluster.session(), "");
 
       progress.cannotEndYet(Optional.empty(), catchIOException(() -> ClientPause.find(api)));
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.Receiver;
-import vaultsnapshot.core.vault.SampleResponse;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
@@ -22,6 +21,7 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.vault.SampleResponse;
 
 /** Checks what a run reports about one item, which it reads from a standby that lags a second. */
 final class StepWriterTest {

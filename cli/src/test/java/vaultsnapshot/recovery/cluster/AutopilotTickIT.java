@@ -21,6 +21,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.vault.DataApi;
 
 /** Doesn't restore: on an overloaded machine, that could deadlock Vault despite the guard. */
 @Tag("vault")
@@ -42,7 +43,7 @@ final class AutopilotTickIT {
       // A stall of the machine spoils one observation.
       assertThat(Polling.REAL_TIME.until(Duration.ofMinutes(1), () -> tick.observe().isPresent()))
           .isTrue();
-      assertThat(session.data("").list("cubbyhole")).isEmpty();
+      assertThat(DataApi.of(session, "").list("cubbyhole")).isEmpty();
     }
   }
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.DataApi;
 
 final class ClientPauseTest {
   private static final String CONFIG = "sys/quotas/config";
@@ -24,7 +24,7 @@ final class ClientPauseTest {
   private static final String ADDED = "sys/quotas/rate-limit/vault-snapshot-pause";
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
-  private final DataApi api = cluster.session().data("");
+  private final DataApi api = DataApi.of(cluster.session(), "");
   private Map<String, JsonObject> before;
 
   @BeforeEach

@@ -40,6 +40,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.vault.DataApi;
 
 /** Each way in which a pause can end. The recorded snapshots differ by the engine {@code gone/}. */
 final class PausedRestoreTest {
@@ -488,8 +489,8 @@ final class PausedRestoreTest {
     assertThat(result.effect()).as(result::toString).isEqualTo(effect);
     assertThat(cluster.restores()).isEqualTo(effect == Effect.UNCHANGED ? 0 : 1);
     assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
-    assertThat(RateLimits.read(cluster.session().data("")).limits()).isEmpty();
-    assertThat(ClientPause.find(cluster.session().data(""))).isEmpty();
+    assertThat(RateLimits.read(DataApi.of(cluster.session(), "")).limits()).isEmpty();
+    assertThat(ClientPause.find(DataApi.of(cluster.session(), ""))).isEmpty();
   }
 
   private PausePlan plan() throws IOException, InterruptedException {
@@ -505,7 +506,7 @@ final class PausedRestoreTest {
         new CurrentCluster(
             cluster.session(),
             cluster.target(),
-            RateLimits.read(cluster.session().data("")),
+            RateLimits.read(DataApi.of(cluster.session(), "")),
             new SnapshotMounts(current),
             downloadTime,
             sizeBytes),

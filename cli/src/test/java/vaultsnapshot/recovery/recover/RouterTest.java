@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.vault.DataApi;
 
 /** The way that each kind of path takes. The cluster has lost {@code auth/approle/}. */
 final class RouterTest {
@@ -96,7 +97,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
         WantedPath.of(path, Optional.of("copy/").filter(_ -> options.contains("--to")));
     RecoveryRequest request =
         new RecoveryRequest(
-            VAULT.session().data(""),
+            DataApi.of(VAULT.session(), ""),
             new Selection(
                 List.of(wanted),
                 options.contains("--exclude") ? List.of(path + "part") : List.of()),

@@ -22,7 +22,6 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
@@ -38,6 +37,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.simulation.AdviceJudge;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Thing;
+import vaultsnapshot.vault.DataApi;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
 public final class OperatedCluster implements AutoCloseable {
@@ -133,7 +133,7 @@ public final class OperatedCluster implements AutoCloseable {
     Environment environment = new Environment(variables(), new Problems());
     try (VaultClient client =
         new VaultClient(VaultVariables.settings(environment), Instant.now().plusSeconds(60))) {
-      DataApi api = client.data(new Secret(cluster.keys().rootToken()), "");
+      DataApi api = DataApi.of(client, new Secret(cluster.keys().rootToken()), "");
       ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
     }
   }

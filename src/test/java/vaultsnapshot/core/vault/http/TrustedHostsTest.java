@@ -7,6 +7,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.SharedCertificates;
@@ -61,6 +63,22 @@ final class TrustedHostsTest {
     TrustedHosts hosts = new TrustedHosts(settings(List.of(SharedCertificates.CA.certificate())));
     assertThat(hosts.contains(URI.create("http://other.example.com:8200"))).isFalse();
     assertThat(hosts.contains(URI.create("http://127.0.0.1:8200"))).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://tools.example.com, https://tools.example.com:443/vault, false",
+    "https://TOOLS.example.com:443/, https://tools.example.com:443/vault, false",
+    "https://tools.example.com/vault/, https://tools.example.com/vault/, true",
+    "https://tools.example.com/wiki, https://tools.example.com/wiki, false",
+    "https://tools.example.com:8200, https://tools.example.com:8200, true"
+  })
+  void reportedAddressIsLocated(URI reported, URI located, boolean isTrustedAsReported) {
+    TrustedHosts hosts =
+        new TrustedHosts(
+            TestVaultClient.settings(URI.create("https://tools.example.com:443/vault")));
+    assertThat(hosts.locate(reported)).containsExactly(located);
+    assertThat(hosts.contains(reported)).isEqualTo(isTrustedAsReported);
   }
 
   private static VaultSettings settings(List<X509Certificate> cas) {

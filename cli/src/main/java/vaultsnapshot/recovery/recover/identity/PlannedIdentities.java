@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.PauseContent;
@@ -19,6 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The planned writes to the entities and groups of one namespace.

@@ -10,6 +10,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Checks that the mount table fits in one of Vault's storage entries. Vault accepts a snapshot with
@@ -60,7 +61,7 @@ final class MountTableCheck {
   private static Optional<Long> readLimit(VaultSession cluster) throws InterruptedException {
     JsonObject configuration;
     try {
-      configuration = cluster.data("").read("sys/config/state/sanitized").orElse(Json.of());
+      configuration = DataApi.of(cluster, "").read("sys/config/state/sanitized").orElse(Json.of());
     } catch (VaultException refused) {
       return Optional.empty();
     }

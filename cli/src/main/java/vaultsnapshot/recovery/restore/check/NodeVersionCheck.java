@@ -9,6 +9,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.vault.StatusApi;
 
 /** Detects a rolling upgrade, which the restarts after a restore could complete unintentionally. */
 public final class NodeVersionCheck {
@@ -37,7 +38,8 @@ public final class NodeVersionCheck {
 
   private static List<JsonObject> nodes(VaultSession cluster) throws InterruptedException {
     try {
-      return Json.objects(cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new), "nodes");
+      return Json.objects(
+          new StatusApi(cluster).read(VaultOperation.NODES).orElseGet(JsonObject::new), "nodes");
     } catch (VaultException unknown) {
       // A restore must not fail for the sake of a warning.
       return List.of();

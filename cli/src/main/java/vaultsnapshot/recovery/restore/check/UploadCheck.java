@@ -10,6 +10,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Compares the estimated time of a snapshot's upload with the listener's {@code http_read_timeout}.
@@ -55,7 +56,7 @@ public final class UploadCheck {
   private static Optional<Duration> readTimeout(VaultSession cluster) throws InterruptedException {
     try {
       JsonObject configuration =
-          cluster.data("").read("sys/config/state/sanitized").orElse(Json.of());
+          DataApi.of(cluster, "").read("sys/config/state/sanitized").orElse(Json.of());
       return Json.objects(configuration, "listeners").stream()
           .map(listener -> timeoutOf(Json.objectOrEmpty(listener, "config")))
           .min(Comparator.naturalOrder());

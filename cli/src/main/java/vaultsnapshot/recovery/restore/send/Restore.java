@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.vault.Pinning;
 
 /**
  * Replaces all data of a cluster with a snapshot. It never repeats an upload that a node may have
@@ -115,7 +116,7 @@ public final class Restore {
       Consumer<Stage> progress,
       Polling polling) {
     this.toReceiver = cluster;
-    this.cluster = cluster.unpinned();
+    this.cluster = Pinning.unpinned(cluster);
     this.link = link;
     this.target = target;
     this.progress = progress;
@@ -241,7 +242,7 @@ public final class Restore {
    * anew. This is only allowed with Vault, whose standbys reject the upload safely.
    */
   private boolean mayReachStandby() {
-    return !toReceiver.isPinned() && !target.standbys().isEmpty();
+    return !Pinning.isPinned(toReceiver) && !target.standbys().isEmpty();
   }
 
   private Duration since(Instant start) {
@@ -462,7 +463,7 @@ public final class Restore {
    * the session's pin to the active node, so this pins it again.
    */
   private boolean isMarked(VaultSession session) throws VaultException, InterruptedException {
-    return (toReceiver.isPinned() ? session.pinned() : session).raft().isMarked(mark);
+    return (Pinning.isPinned(toReceiver) ? Pinning.pinned(session) : session).raft().isMarked(mark);
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {

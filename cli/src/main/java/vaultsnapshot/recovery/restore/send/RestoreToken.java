@@ -6,6 +6,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.vault.DataApi;
 
 /** Refuses the kinds of token that can't finish a restore. */
 public final class RestoreToken {
@@ -26,7 +27,7 @@ public final class RestoreToken {
    */
   public static void require(VaultSession cluster, boolean newCluster)
       throws IOException, InterruptedException {
-    TokenStatus token = cluster.data("").ownToken();
+    TokenStatus token = DataApi.of(cluster, "").ownToken();
     if (token.isLimited() && token.uses() < MIN_USES) {
       throw new ExplainedException(
           "Your token has a use limit, and could run out in the middle of the restore, which polls the cluster. Use a token without num_uses.");

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.apply.PolicySources;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * The Vault token that the CLI itself uses, and the entity and groups from which it gets its

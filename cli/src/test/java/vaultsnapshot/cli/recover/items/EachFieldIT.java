@@ -33,6 +33,7 @@ import vaultsnapshot.support.fields.FieldTrials;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * Sets, changes and unsets each writable field that the server's OpenAPI describes, each in an item
@@ -67,7 +68,8 @@ final class EachFieldIT {
             false,
             InstantSource.system());
     client = ClusterLogin.connect(context);
-    roles = new RoleTrials(vault.admin(), client.data(ClusterLogin.token(context), ""), softly);
+    roles =
+        new RoleTrials(vault.admin(), DataApi.of(client, ClusterLogin.token(context), ""), softly);
   }
 
   @Test

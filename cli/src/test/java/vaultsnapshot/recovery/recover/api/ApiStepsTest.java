@@ -43,6 +43,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.DataApi;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
 final class ApiStepsTest {
@@ -167,7 +168,7 @@ final class ApiStepsTest {
     Selection selection = new Selection(List.of(WantedPath.of(path)), List.of(excluded));
     RecoveryRequest request =
         new RecoveryRequest(
-            vault.session().data(""),
+            DataApi.of(vault.session(), ""),
             selection,
             selection,
             Selection.of(List.of()),

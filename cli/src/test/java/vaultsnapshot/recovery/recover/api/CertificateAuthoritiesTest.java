@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Products;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.DataApi;
 
 /** Compares and writes stored CAs that no server of today writes, or that Vault refuses. */
 final class CertificateAuthoritiesTest {
@@ -161,7 +162,7 @@ final class CertificateAuthoritiesTest {
     Map<String, ApiItem> items = new LinkedHashMap<>();
     new PkiItems(
             entries,
-            new LiveMount(vault.session().data(""), "pki/", Json.of("type", "pki"), true),
+            new LiveMount(DataApi.of(vault.session(), ""), "pki/", Json.of("type", "pki"), true),
             new Products(true, true),
             _ -> true,
             selected::contains,

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.DataApi;
 
 final class PoliciesTest {
   @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
@@ -20,7 +21,7 @@ final class PoliciesTest {
     JsonObject stored = Json.of("Raw", "", "Version", 2, "FutureLimit", 5, "FutureDefault", false);
     List<ApiItem> items = new ArrayList<>();
     new Policies(
-            new LiveMount(vault.session().data(""), "sys/", Json.of(), true),
+            new LiveMount(DataApi.of(vault.session(), ""), "sys/", Json.of(), true),
             new Products(true, true))
         .read(Map.of("a", stored), items::add);
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -22,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.vault.DataApi;
 
 final class RoleWriteTest {
   private static final String ROLE = "{role_id: a, hmac_key: b, bind_secret_id: true}";
@@ -111,7 +111,7 @@ final class RoleWriteTest {
           data("{}"),
           data("{bind_secret_id: true, token_policies: [other]}"));
 
-      DataApi api = client.client().data(new Secret("token"), "");
+      DataApi api = DataApi.of(client.client(), new Secret("token"), "");
       ((Probe.Pending) write.read(api, write.mount())).write().run();
 
       assertThat(((Probe.Changed) write.read(api, write.mount())).explanation())

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
@@ -39,7 +40,7 @@ final class ParallelismTest {
             inFlight.decrementAndGet();
             return FakeVault.json(200, "{\"data\": {}}");
           });
-      DataApi api = client.data(new Secret("token"), "");
+      DataApi api = DataApi.of(client, new Secret("token"), "");
 
       ParallelCalls.run(
           3 * limit,

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault.http;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,6 @@ import static vaultsnapshot.support.fakes.FakeVault.json;
 import static vaultsnapshot.support.fakes.FakeVault.redirect;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,7 +25,6 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.support.Closeables;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -140,22 +138,6 @@ final class GatewayTest {
         .isEqualTo("Bearer " + TOKEN);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "https://tools.example.com, https://tools.example.com:443/vault, false",
-    "https://TOOLS.example.com:443/, https://tools.example.com:443/vault, false",
-    "https://tools.example.com/vault/, https://tools.example.com/vault/, true",
-    "https://tools.example.com/wiki, https://tools.example.com/wiki, false",
-    "https://tools.example.com:8200, https://tools.example.com:8200, true"
-  })
-  void reportedAddressIsLocated(URI reported, URI located, boolean isTrustedAsReported) {
-    TrustedHosts hosts =
-        new TrustedHosts(
-            TestVaultClient.settings(URI.create("https://tools.example.com:443/vault")));
-    assertThat(hosts.locate(reported)).containsExactly(located);
-    assertThat(hosts.contains(reported)).isEqualTo(isTrustedAsReported);
-  }
-
   private String at(String path) {
     return gateway.address() + path;
   }
@@ -172,6 +154,7 @@ final class GatewayTest {
             "VAULT_HEADERS",
             Json.of("Proxy-Authorization", "Bearer " + TOKEN).toString());
     VaultSettings settings = VaultVariables.settings(new Environment(variables, new Problems()));
-    return closeables.add(new TestVaultClient(settings)).client().data(new Secret("hvs.token"), "");
+    return DataApi.of(
+        closeables.add(new TestVaultClient(settings)).client(), new Secret("hvs.token"), "");
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -91,8 +91,8 @@ final class DataApiTest {
     JsonObject data =
         Json.object("{\"password\":\"canary\",\"list\":[{\"pin\":4711}],\"quoted\":\"a\\\"b\"}")
             .orElseThrow();
-    assertThatThrownBy(
-            () -> client.client().data(new Secret("t"), "").write("secret/data/a", data, data))
+    assertThatThrownBy(() ->
+            DataApi.of(client.client(), new Secret("t"), "").write("secret/data/a", data, data))
         .hasMessageContaining("returned 400")
         .message()
         .doesNotContain("canary", "4711", "a\\\"b");
@@ -108,6 +108,6 @@ final class DataApiTest {
   }
 
   private Optional<JsonObject> read(String path) throws Exception {
-    return client.client().data(new Secret("t"), "").read(path);
+    return DataApi.of(client.client(), new Secret("t"), "").read(path);
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -19,6 +19,8 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -33,10 +35,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * paths without {@code /v1/}.
  *
  * <p>Each call has its own timeout instead of the client's deadline, because a recovery with
- * thousands of calls can take hours.
+ * thousands of calls can take hours. Several threads may share one instance.
  *
- * @param namespace the Vault namespace to which all paths are relative; empty for the root
- *     namespace
+ * @param namespace the Vault namespace to which all paths are relative, without a trailing slash;
+ *     empty for the root namespace
  */
 public record DataApi(
     RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
@@ -44,8 +46,20 @@ public record DataApi(
 
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
 
-  DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
-    this(sender, node, token, namespace, TIMEOUT);
+  /** Returns the API at the session's active node, with the session's token. */
+  public static DataApi of(VaultSession session, String namespace) {
+    return new DataApi(
+        session.vault().sender(), session.node().address(), session.token(), namespace, TIMEOUT);
+  }
+
+  /** Returns the API at the client's first configured address. */
+  public static DataApi of(VaultClient vault, Secret token, String namespace) {
+    return of(vault, vault.addresses().getFirst(), token, namespace);
+  }
+
+  /** Returns the API at {@code address}, which must be trusted. */
+  public static DataApi of(VaultClient vault, URI address, Secret token, String namespace) {
+    return new DataApi(vault.sender(), address, VaultToken.given(token), namespace, TIMEOUT);
   }
 
   /** Returns a copy whose paths are relative to the namespace {@code other}. */

@@ -1,0 +1,55 @@
+package vaultsnapshot.vault;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.LongConsumer;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.stream.CopyingInputStream;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.vault.SnapshotDownload;
+import vaultsnapshot.core.vault.VaultSession;
+
+/** Takes a fresh snapshot of the running cluster, and verifies it during the download. */
+public record SnapshotApi(VaultSession session) {
+  /**
+   * Downloads a snapshot to {@code out}, and verifies it on the way.
+   *
+   * @param onBytes the callback that receives the number of bytes downloaded so far
+   */
+  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    return download(
+        onBytes, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
+  }
+
+  /**
+   * Downloads and verifies a snapshot, and unpacks it into {@code file}. The file must be empty,
+   * and the caller closes it.
+   */
+  public UnpackedArchive unpackTo(StagedFile file, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    return download(onBytes, archive -> new UnpackedArchive(archive, file));
+  }
+
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read(InputStream archive) throws IOException;
+  }
+
+  private <T> T download(LongConsumer onBytes, Reader<T> reader)
+      throws IOException, InterruptedException {
+    try (SnapshotDownload download = session.download()) {
+      InputStream archive = new ProgressInputStream(download, onBytes);
+      return BoundedCall.run(
+          () -> reader.read(archive), session.vault().sender().deadline(), download::abort);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package vaultsnapshot.vault;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/** Reads the active node's state, such as its metrics, in-flight requests and clock. */
+public record StatusApi(VaultSession session) {
+  /**
+   * Sends a request, and returns the response's {@code data} object. Returns empty if Vault refuses
+   * the request with a 4xx status other than 429, as for an unknown path or a missing permission.
+   */
+  public Optional<JsonObject> read(VaultOperation operation)
+      throws VaultException, InterruptedException {
+    VaultResponse response = session.send(operation);
+    return isRefused(response) ? Optional.empty() : Optional.of(response.requireData());
+  }
+
+  /**
+   * Returns the node's in-flight requests, as a map from request ID to a text such as "PUT
+   * secret/app". Returns empty before Vault 1.10, or if the token may not see them.
+   */
+  public Optional<Map<String, String>> runningRequests()
+      throws VaultException, InterruptedException {
+    VaultResponse response = session.send(VaultOperation.RUNNING_REQUESTS);
+    if (isRefused(response)) {
+      return Optional.empty();
+    }
+    JsonObject all =
+        response.requireSuccess().json().orElseThrow(() -> response.lacks("JSON object"));
+    Map<String, String> requests = new HashMap<>();
+    for (String id : all.keySet()) {
+      JsonObject request = Json.objectOrEmpty(all, id);
+      requests.put(
+          id,
+          Json.text(request, "request_method").orElse("")
+              + " "
+              + Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", ""));
+    }
+    return Optional.of(requests);
+  }
+
+  /**
+   * Returns the node's {@code sys/metrics}, or empty if the node refuses to show them to this
+   * token.
+   */
+  public Optional<JsonObject> metrics() throws VaultException, InterruptedException {
+    VaultResponse response = session.send(VaultOperation.METRICS);
+    return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
+  }
+
+  /** Returns the time of the node's clock, in whole seconds. */
+  public Optional<Instant> serverTime() throws VaultException, InterruptedException {
+    return session
+        .vault()
+        .sender()
+        .send(session.node().address(), VaultRequest.of(VaultOperation.HEALTH))
+        .json()
+        .flatMap(health -> Json.wholeNumber(health, "server_time_utc"))
+        .map(Instant::ofEpochSecond);
+  }
+
+  private static boolean isRefused(VaultResponse response) {
+    return response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
+  }
+}

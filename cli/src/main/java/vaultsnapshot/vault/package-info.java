@@ -1,0 +1,8 @@
+/**
+ * The requests to Vault that only the CLI sends, built on {@code VaultClient} and {@code
+ * VaultSession}. Start reading at {@code DataApi}.
+ */
+@NullMarked
+package vaultsnapshot.vault;
+
+import org.jspecify.annotations.NullMarked;
