@@ -188,8 +188,6 @@ final class ArchitectureTest {
             // The functions use constants of these two, which the compiler inlines.
             "ConnectionHelp",
             "NewestSnapshot",
-            // It needs a private method of ClusterSecret.
-            "VaultVariables",
             // It needs the archive's private gzip classes.
             "OuterGzip",
             // It needs the catalog's private rules for retention and receipts.

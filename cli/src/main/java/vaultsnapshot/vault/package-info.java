@@ -1,6 +1,7 @@
 /**
  * The requests to Vault that only the CLI sends, built on {@code VaultClient} and {@code
- * VaultSession}. Start reading at {@code DataApi}.
+ * VaultSession}. Start reading at {@code DataApi}. {@code VaultVariables} reads the user's
+ * connection settings.
  */
 @NullMarked
 package vaultsnapshot.vault;

@@ -11,7 +11,6 @@ import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -24,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.vault.SnapshotApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Reaches a test cluster with its root token and unseal keys, without any prompt. */
 record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryFolder)

@@ -43,7 +43,7 @@ public record ClusterSecret(
     return ClusterSecretReader.read(json, naming, problems);
   }
 
-  ClusterSecret with(UnusedSettings other) {
+  public ClusterSecret with(UnusedSettings other) {
     return new ClusterSecret(
         login,
         caCertificates,

@@ -1,6 +1,6 @@
 /**
- * Reads a cluster's Vault credentials, from Secrets Manager or the CLI's variables. No message
- * contains a value of the secret. Start reading at {@code ClusterSecretReader}.
+ * Reads a cluster's Vault credentials from Secrets Manager. No message contains a value of the
+ * secret. Start reading at {@code ClusterSecretReader}.
  */
 @NullMarked
 package vaultsnapshot.core.secret;

@@ -7,11 +7,9 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.ClusterSecret;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
 
@@ -26,29 +24,6 @@ final class GatewayHeadersTest {
     assertThat(ClusterSecret.read(secret, key -> key, problems).headers().byName())
         .isEqualTo(Map.of("A", new Secret("b c")));
     assertThat(problems.found()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "Authorization: canary | isn't a JSON object",
-        "{\"Bearer canary\":\"a\"} | has an invalid header name",
-        "{\"x-vault-namespace\":\"canary\"} | has a reserved header",
-        "{\"Content-Length\":\"canary\"} | has a reserved header",
-        "{\"A\":\"canary\\r\\nB: c\"} | has an invalid value",
-        "{\"A\":[\"canary\"]} | has an invalid value",
-        "{\"A\":null} | has an invalid value"
-      })
-  void problemNamesTheVariableAndNoValue(String headers, String problem) {
-    Environment environment =
-        VaultVariables.withBaoVariables(Map.of("BAO_ADDR", "https://a", "BAO_HEADERS", headers));
-    VaultVariables.settings(environment);
-    assertThat(environment.problems().found())
-        .singleElement()
-        .asString()
-        .startsWith("BAO_HEADERS " + problem)
-        .doesNotContain("canary");
   }
 
   @Test

@@ -23,8 +23,8 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.secret.SecretSource;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */
 public final class ManualBackup {

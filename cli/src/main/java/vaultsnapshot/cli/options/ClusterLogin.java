@@ -9,7 +9,6 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.ElectionWait;
@@ -19,6 +18,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Connects to the cluster at {@code VAULT_ADDR} with the user's Vault token. */
 public final class ClusterLogin {

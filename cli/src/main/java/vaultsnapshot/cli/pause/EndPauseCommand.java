@@ -14,7 +14,6 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -22,6 +21,7 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseEnd;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Ends a pause that a killed {@code recover} or {@code undo} left behind. */
 @Command(

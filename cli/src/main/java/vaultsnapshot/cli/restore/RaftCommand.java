@@ -16,13 +16,13 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Shows and changes the members of a Raft cluster. */
 @Command(

@@ -26,7 +26,6 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.stack.samconfig.SamConfig;
 import vaultsnapshot.stack.setup.Network;
@@ -34,6 +33,7 @@ import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
 import vaultsnapshot.stack.setup.SetupPlan.Part;
 import vaultsnapshot.stack.setup.SetupRequest;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Prepares a cluster and {@code samconfig.toml} for {@code sam deploy}. */
 @Command(

@@ -20,7 +20,6 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
@@ -42,6 +41,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /**
  * A Vault or OpenBao server on this machine that serves a snapshot's data and contacts no other

@@ -33,7 +33,6 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -53,6 +52,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.vault.SnapshotApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /**
  * A cluster behind nginx, which demands a header and adds a path. Both nodes advertise the gateway

@@ -27,13 +27,13 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.vault.VaultVariables;
 
 final class VaultVariablesTest {
   // Errors show which address a command uses.

@@ -22,7 +22,6 @@ import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -33,6 +32,7 @@ import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.vault.VaultVariables;
 
 /** The cluster's rate limit quotas apply to the command's own requests too. */
 final class RateLimitIT {

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -22,6 +21,7 @@ import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /** Doesn't restore: on an overloaded machine, that could deadlock Vault despite the guard. */
 @Tag("vault")

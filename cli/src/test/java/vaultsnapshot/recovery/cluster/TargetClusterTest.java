@@ -13,13 +13,13 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.vault.VaultVariables;
 
 final class TargetClusterTest {
   /** A cluster whose seal is down ends its snapshot early. A small one ends within core/. */

@@ -31,7 +31,6 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -45,6 +44,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.StoredKeys;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
+import vaultsnapshot.vault.VaultVariables;
 
 /**
  * Answers what a restore and a pause ask, in a time that only passes while they wait. It is for the

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
@@ -38,6 +37,7 @@ import vaultsnapshot.support.simulation.AdviceJudge;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Thing;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultVariables;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
 public final class OperatedCluster implements AutoCloseable {

@@ -7,18 +7,15 @@ import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.RaftApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class RateLimitWaitTest {
@@ -66,9 +63,8 @@ final class RateLimitWaitTest {
   }
 
   private VaultClient connect(FakeVault server) {
-    Environment address =
-        new Environment(Map.of("VAULT_ADDR", server.address().toString()), new Problems());
-    return new VaultClient(VaultVariables.settings(address), now.plusSeconds(60)).with(wait);
+    return new VaultClient(TestVaultClient.settings(server.address()), now.plusSeconds(60))
+        .with(wait);
   }
 
   @Test

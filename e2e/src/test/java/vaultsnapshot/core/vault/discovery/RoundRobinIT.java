@@ -12,13 +12,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.Problems;
-import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.SlowLink;
 import vaultsnapshot.support.production.WorkingClients;
 import vaultsnapshot.support.servers.proxies.HaProxy;
+import vaultsnapshot.vault.VaultVariables;
 
 /**
  * Over this link, one try takes as long as two requests of the clients. With three nodes, evenly

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.secret;
+package vaultsnapshot.vault;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TextDecoder;
 
