@@ -88,9 +88,11 @@ final class RepeatedRequestsTest {
   void requestsForOneNodeAreNotRepeated() {
     balancer.answer("/v1/sys/unseal", SEALED).answer("/v1/sys/storage/raft/bootstrap", SEALED);
 
-    assertThatThrownBy(() -> client.client().system().unseal(balancer.address(), new Secret("key")))
+    assertThatThrownBy(
+            () -> SystemApi.of(client.client()).unseal(balancer.address(), new Secret("key")))
         .is(TEMPORARY);
-    assertThatThrownBy(() -> client.client().system().bootstrap(balancer.address())).is(TEMPORARY);
+    assertThatThrownBy(() -> SystemApi.of(client.client()).bootstrap(balancer.address()))
+        .is(TEMPORARY);
 
     assertThat(balancer.requests()).hasSize(2);
   }

@@ -229,11 +229,6 @@ public final class VaultClient implements AutoCloseable {
     return sender.send(addresses().getFirst(), request);
   }
 
-  /** Returns the API for a single node, such as seal status, init and unseal. */
-  public SystemApi system() {
-    return new SystemApi(sender);
-  }
-
   /**
    * Logs in to the active node. A {@link Login.Token} needs no login, so this method only checks
    * that it isn't a response-wrapping token.

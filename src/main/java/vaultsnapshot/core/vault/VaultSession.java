@@ -41,11 +41,6 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault, active, token);
   }
 
-  /** Returns the API for Raft peers and restores. */
-  public RaftApi raft() {
-    return new RaftApi(vault.sender(), node.address(), token);
-  }
-
   /**
    * Returns the token's capabilities on {@code path} (without {@code /v1/}), such as {@code read},
    * {@code root} or {@code deny}.

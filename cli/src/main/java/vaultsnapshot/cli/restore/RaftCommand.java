@@ -18,10 +18,12 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.vault.RaftApi;
+import vaultsnapshot.vault.RaftPeer;
+import vaultsnapshot.vault.SystemApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Shows and changes the members of a Raft cluster. */
@@ -42,7 +44,7 @@ public record RaftCommand(CommandContext context) {
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
-      List<RaftPeer> peers = ClusterLogin.logIn(context, vault).raft().peers();
+      List<RaftPeer> peers = RaftApi.of(ClusterLogin.logIn(context, vault)).peers();
       if (json) {
         context.printData(
             RecordJson.print(Json.of("peers", peers.stream().map(RecordJson::tree).toList()))
@@ -73,13 +75,13 @@ public record RaftCommand(CommandContext context) {
       URI node = cluster.node().address();
       // Check that the node is a peer first, because Vault reports success even for an unknown node
       // ID.
-      List<String> members = cluster.raft().peers().stream().map(RaftPeer::nodeId).toList();
+      List<String> members = RaftApi.of(cluster).peers().stream().map(RaftPeer::nodeId).toList();
       if (!members.contains(nodeId)) {
         throw new ExplainedException(
             "The cluster at %s has no peer '%s'. Its peers are: %s"
                 .formatted(node, nodeId, String.join(", ", members)));
       }
-      cluster.raft().removePeer(nodeId);
+      RaftApi.of(cluster).removePeer(nodeId);
       context.print("Removed " + nodeId + " from the cluster at " + node + ".");
       return ExitCode.SUCCESS;
     }
@@ -116,8 +118,8 @@ public record RaftCommand(CommandContext context) {
           .describeSkippedCas()
           .ifPresent(skipped ->
               context.warn("Warning: %s. They aren't sent to %s.".formatted(skipped, node)));
-      SealStatus before = vault.system().sealStatus(node);
-      vault.system().join(node, leader);
+      SealStatus before = SystemApi.of(vault).sealStatus(node);
+      SystemApi.of(vault).join(node, leader);
       context.print(describeJoin(node, before));
       return ExitCode.SUCCESS;
     }
@@ -144,7 +146,7 @@ public record RaftCommand(CommandContext context) {
     VaultSettings settings = settings();
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
-      vault.system().bootstrap(node);
+      SystemApi.of(vault).bootstrap(node);
       context.print("Started the Raft cluster at " + node + ". Now join the other nodes.");
       return ExitCode.SUCCESS;
     }

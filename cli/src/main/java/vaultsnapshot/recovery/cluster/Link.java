@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.SystemApi;
 
 /**
  * The measured latency and upload speed of the network between this machine and the cluster.
@@ -70,7 +71,7 @@ public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> upload
     List<Duration> times = new ArrayList<>();
     for (int i = 0; i < probes; i++) {
       Instant start = clock.instant();
-      cluster.vault().system().ping(cluster.node().address(), bytes);
+      SystemApi.of(cluster.vault()).ping(cluster.node().address(), bytes);
       times.add(Duration.between(start, clock.instant()));
     }
     return Collections.min(times);

@@ -14,6 +14,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.SystemApi;
 
 /**
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
@@ -83,7 +84,7 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
   private boolean isUnsealed(URI node) throws InterruptedException {
     try {
       return cluster.vault().isTrusted(node)
-          && !cluster.within(ANSWER_LIMIT).vault().system().sealStatus(node).sealed();
+          && !SystemApi.of(cluster.within(ANSWER_LIMIT).vault()).sealStatus(node).sealed();
     } catch (VaultException silent) {
       return false;
     }

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import vaultsnapshot.core.config.VaultAddressParser;
-import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.vault.RaftPeer;
 
 /**
  * A node that the operator may have to restart.

@@ -24,7 +24,6 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.SnapshotDownload;
-import vaultsnapshot.core.vault.SystemApi.InitialKeys;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.Link;
@@ -41,6 +40,8 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.SystemApi;
+import vaultsnapshot.vault.SystemApi.InitialKeys;
 import vaultsnapshot.vault.VaultVariables;
 
 /**
@@ -100,13 +101,13 @@ public final class TemporaryServer implements AutoCloseable {
         new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
     VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
     try {
-      await(process, () -> vault.system().sealStatus(address).sealed());
-      InitialKeys keys = vault.system().initialize(address);
-      vault.system().unseal(address, keys.unsealKey());
+      await(process, () -> SystemApi.of(vault).sealStatus(address).sealed());
+      InitialKeys keys = SystemApi.of(vault).initialize(address);
+      SystemApi.of(vault).unseal(address, keys.unsealKey());
       await(process, () -> vault.findActiveNode().address().equals(address));
       // Verify the cluster name, because another user's program can take the port before this
       // server does.
-      if (!vault.system().sealStatus(address).clusterName().equals(name)) {
+      if (!SystemApi.of(vault).sealStatus(address).clusterName().equals(name)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
                 .formatted(address));

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.cluster.WriteCounters.Problem;
 import vaultsnapshot.support.fakes.SimulatedCluster;
+import vaultsnapshot.vault.RaftApi;
 
 final class WriteCountersTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
@@ -42,7 +43,7 @@ final class WriteCountersTest {
   void onlyWritesOfOthersSinceTheStartAreCounted() throws Exception {
     cluster.write();
     counters.start();
-    cluster.session().raft().mark("restore");
+    RaftApi.of(cluster.session()).mark("restore");
     cluster.write();
     counters.awaitEndOfInterval();
     cluster.write();
@@ -56,7 +57,7 @@ final class WriteCountersTest {
   @Test
   void missedIntervalProvesNothing() throws Exception {
     counters.start();
-    cluster.session().raft().mark("restore");
+    RaftApi.of(cluster.session()).mark("restore");
     counters.awaitEndOfInterval();
     cluster.write();
     cluster.skip(MetricsInterval.LENGTH.multipliedBy(2));

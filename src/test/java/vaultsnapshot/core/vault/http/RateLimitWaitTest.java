@@ -1,20 +1,13 @@
 package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.vault.RaftApi;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
@@ -44,21 +37,6 @@ final class RateLimitWaitTest {
 
       assertThat(client.send(VaultRequest.of(VaultOperation.HEALTH)).body()).contains("standby");
       assertThat(server.requests()).map(RecordedRequest::getConnectionIndex).containsExactly(0, 0);
-    }
-  }
-
-  /** Like a proxy, this server reads the body before it rejects the request. */
-  @Test
-  void uploadWhoseBodyWasReadIsNotRepeated() {
-    try (FakeVault server = FakeVault.startWithoutTls();
-        VaultClient client = connect(server)) {
-      server.answer(FakeVault.SNAPSHOT, FakeVault.error(429, "rate limit quota exceeded"));
-      ActiveNode node = new ActiveNode(server.address(), "id", "", 0, "shamir", 1, 1);
-      RaftApi raft = new VaultSession(client, node, VaultToken.given(new Secret("token"))).raft();
-
-      assertThatThrownBy(() -> raft.restore(new ByteArrayInputStream(new byte[9]), 9, false))
-          .hasMessageContaining("rate limit quota");
-      assertThat(server.requests()).hasSize(1);
     }
   }
 

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.vault.RaftApi;
+import vaultsnapshot.vault.RaftApi;
 
 /**
  * Streams an archive, and runs a callback before it releases the last bytes. Vault doesn't restore

@@ -11,6 +11,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.vault.SystemApi;
 
 /** Unseals the nodes that have sealed themselves in a restore, and remembers which ones. */
 final class NodeUnsealer {
@@ -59,11 +60,12 @@ final class NodeUnsealer {
   private boolean unsealIfSealed(URI node, List<byte[]> keys)
       throws IOException, InterruptedException {
     try {
-      if (!cluster.within(Restore.CHECK_TIMEOUT).vault().system().isSealed(node)) {
+      if (!SystemApi.of(cluster.within(Restore.CHECK_TIMEOUT).vault()).isSealed(node)) {
         return false;
       }
       for (byte[] key : keys) {
-        cluster.vault().system().unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
+        SystemApi.of(cluster.vault())
+            .unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
       }
       return true;
     } catch (VaultException silent) {

@@ -16,7 +16,6 @@ import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.RaftApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.HttpTransport;
@@ -28,6 +27,8 @@ import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.vault.Pinning;
+import vaultsnapshot.vault.RaftApi;
+import vaultsnapshot.vault.SystemApi;
 
 /**
  * Replaces all data of a cluster with a snapshot. It never repeats an upload that a node may have
@@ -255,7 +256,7 @@ public final class Restore {
     toReceiver.vault().refreshRaftIndex(cluster.node());
     receiver = leaderAddress();
     try {
-      (needsMark ? toReceiver : toReceiver.within(CHECK_TIMEOUT)).raft().mark(mark);
+      RaftApi.of(needsMark ? toReceiver : toReceiver.within(CHECK_TIMEOUT)).mark(mark);
       isMarkWritten = true;
     } catch (VaultException failure) {
       // Unless it is needed, the marker only confirms a refusal, and a batch token can't write it.
@@ -317,9 +318,9 @@ public final class Restore {
             });
     try {
       if (isMarkWritten) {
-        toReceiver.raft().restoreMarked(tracked, sizeBytes, force);
+        RaftApi.of(toReceiver).restoreMarked(tracked, sizeBytes, force);
       } else {
-        toReceiver.raft().restore(tracked, sizeBytes, force);
+        RaftApi.of(toReceiver).restore(tracked, sizeBytes, force);
       }
       effect = Effect.ACCEPTED;
     } catch (IOException failure) {
@@ -426,7 +427,7 @@ public final class Restore {
 
   /** Returns the active node's own API address, which identifies it even behind a load balancer. */
   private Optional<String> leaderAddress() throws VaultException, InterruptedException {
-    return check().vault().system().leaderAddress(active.address());
+    return SystemApi.of(check().vault()).leaderAddress(active.address());
   }
 
   /**
@@ -463,11 +464,12 @@ public final class Restore {
    * the session's pin to the active node, so this pins it again.
    */
   private boolean isMarked(VaultSession session) throws VaultException, InterruptedException {
-    return (Pinning.isPinned(toReceiver) ? Pinning.pinned(session) : session).raft().isMarked(mark);
+    return RaftApi.of(Pinning.isPinned(toReceiver) ? Pinning.pinned(session) : session)
+        .isMarked(mark);
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {
-    return check().vault().system().isSealed(node);
+    return SystemApi.of(check().vault()).isSealed(node);
   }
 
   /**

@@ -7,6 +7,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.RaftApi;
 
 /** Refuses the kinds of token that can't finish a restore. */
 public final class RestoreToken {
@@ -49,7 +50,7 @@ public final class RestoreToken {
       throws VaultException, InterruptedException {
     try {
       if (!activeNode.tokenStatus().isRoot()) {
-        activeNode.raft().restore(InputStream.nullInputStream(), 0, force);
+        RaftApi.of(activeNode).restore(InputStream.nullInputStream(), 0, force);
       }
     } catch (VaultException.AwaitsApproval held) {
       throw held;

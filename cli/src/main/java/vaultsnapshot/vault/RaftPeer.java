@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;

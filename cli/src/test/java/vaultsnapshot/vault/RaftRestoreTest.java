@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
@@ -20,6 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -84,7 +89,7 @@ final class RaftRestoreTest {
                 URI.create(
                     leader.address().getScheme() + "://" + gateway.address().getAuthority()))) {
       RaftApi raft =
-          client.session(client.findActiveNode(), VaultToken.given(new Secret("t"))).raft();
+          RaftApi.of(client.session(client.findActiveNode(), VaultToken.given(new Secret("t"))));
 
       assertThatThrownBy(
               () -> raft.restore(new ByteArrayInputStream(new byte[SIZE_BYTES]), SIZE_BYTES, false))
@@ -159,6 +164,25 @@ final class RaftRestoreTest {
     assertThatThrownBy(() -> restore(100_000)).isInstanceOf(UnclearChangeException.class);
   }
 
+  /** Like a proxy, this server reads the body before it rejects the request. */
+  @Test
+  void uploadWhoseBodyWasReadIsNotRepeated() {
+    try (FakeVault server = FakeVault.startWithoutTls();
+        VaultClient client =
+            new VaultClient(
+                    TestVaultClient.settings(server.address()), Instant.now().plusSeconds(60))
+                .with(RateLimitWait.upTo(Duration.ofDays(1)))) {
+      server.answer(FakeVault.SNAPSHOT, FakeVault.error(429, "rate limit quota exceeded"));
+      ActiveNode node = new ActiveNode(server.address(), "id", "", 0, "shamir", 1, 1);
+      RaftApi raft =
+          RaftApi.of(new VaultSession(client, node, VaultToken.given(new Secret("token"))));
+
+      assertThatThrownBy(() -> raft.restore(new ByteArrayInputStream(new byte[9]), 9, false))
+          .hasMessageContaining("rate limit quota");
+      assertThat(server.requests()).hasSize(1);
+    }
+  }
+
   private void restore(int sizeBytes) throws IOException, InterruptedException {
     restore(TestVaultClient.settings(node.address()), sizeBytes, false);
   }
@@ -172,11 +196,10 @@ final class RaftRestoreTest {
       VaultSettings settings, InputStream snapshot, int sizeBytes, boolean force)
       throws IOException, InterruptedException {
     try (TestVaultClient client = new TestVaultClient(settings)) {
-      client
-          .session(
-              TestVaultClient.activeNode(settings.addresses().getFirst()),
-              VaultToken.given(new Secret("t")))
-          .raft()
+      RaftApi.of(
+              client.session(
+                  TestVaultClient.activeNode(settings.addresses().getFirst()),
+                  VaultToken.given(new Secret("t"))))
           .restore(snapshot, sizeBytes, force);
     }
   }

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -7,6 +7,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -31,6 +32,11 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   public static final int END_BYTES = 8_192;
 
   private static final String MARK_FIELD = "restore";
+
+  /** Returns the API at the session's active node, with the session's token. */
+  public static RaftApi of(VaultSession session) {
+    return new RaftApi(session.vault().sender(), session.node().address(), session.token());
+  }
 
   /** Returns all members of the cluster, including those that are down. */
   public List<RaftPeer> peers() throws VaultException, InterruptedException {

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,10 +102,10 @@ final class RaftApiTest {
   }
 
   private RaftApi raft() {
-    return client.session(TestVaultClient.activeNode(node.address()), TOKEN).raft();
+    return RaftApi.of(client.session(TestVaultClient.activeNode(node.address()), TOKEN));
   }
 
   private void join() throws Exception {
-    client.client().system().join(node.address(), LEADER);
+    SystemApi.of(client.client()).join(node.address(), LEADER);
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -12,6 +12,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.core.vault.http.RequestSender;
@@ -26,6 +27,10 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * no token.
  */
 public record SystemApi(RequestSender sender) {
+
+  public static SystemApi of(VaultClient vault) {
+    return new SystemApi(vault.sender());
+  }
 
   /**
    * Reads a node's seal status. The node doesn't have to be initialized, unsealed or a member of
