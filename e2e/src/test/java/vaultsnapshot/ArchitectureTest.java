@@ -122,6 +122,7 @@ final class ArchitectureTest {
           "recovery.snapshot",
           "recovery.snapshot.seal",
           "recovery.snapshot.storage",
+          "recovery.snapshot.unpacked",
           "account",
           "vault",
           "core.backup",

@@ -6,11 +6,9 @@ import java.io.OutputStream;
 import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultSession;
@@ -28,21 +26,14 @@ public record SnapshotApi(VaultSession session) {
         onBytes, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
   }
 
-  /**
-   * Downloads and verifies a snapshot, and unpacks it into {@code file}. The file must be empty,
-   * and the caller closes it.
-   */
-  public UnpackedArchive unpackTo(StagedFile file, LongConsumer onBytes)
-      throws IOException, InterruptedException {
-    return download(onBytes, archive -> new UnpackedArchive(archive, file));
-  }
-
+  /** Reads and verifies an archive. */
   @FunctionalInterface
-  private interface Reader<T> {
+  public interface Reader<T> {
     T read(InputStream archive) throws IOException;
   }
 
-  private <T> T download(LongConsumer onBytes, Reader<T> reader)
+  /** Downloads a snapshot, and passes it to {@code reader}. Aborts at the session's deadline. */
+  public <T> T download(LongConsumer onBytes, Reader<T> reader)
       throws IOException, InterruptedException {
     try (SnapshotDownload download = session.download()) {
       InputStream archive = new ProgressInputStream(download, onBytes);

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Problems;
@@ -20,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.vault.SnapshotApi;
@@ -47,7 +47,8 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   @Override
   public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
       throws IOException, InterruptedException {
-    return new SnapshotApi(session).unpackTo(file, _ -> {});
+    return new SnapshotApi(session)
+        .download(_ -> {}, archive -> new UnpackedArchive(archive, file));
   }
 
   @Override

@@ -52,6 +52,11 @@ public final class ArchiveReader implements ArchiveContent {
     return reader;
   }
 
+  /** Opens an archive for {@link ArchiveVerifier#unpack}. Never closes the stream. */
+  public static ArchiveReader hashing(InputStream archive) throws IOException {
+    return new ArchiveReader(new CompressedBytes(archive, (_, _) -> {}));
+  }
+
   /**
    * Opens an archive and reads its {@code meta.json}. The members are hashed while they are read,
    * so that {@link ArchiveVerifier#verifyEnd} can check them.

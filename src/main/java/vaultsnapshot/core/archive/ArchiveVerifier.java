@@ -2,6 +2,7 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,23 @@ public final class ArchiveVerifier {
             reader.lasting(),
             unknown);
       }
+    }
+  }
+
+  /**
+   * Verifies an archive on several cores, and copies its {@code state.bin} to {@code state}.
+   * Returns descriptions of any unrecognized content.
+   *
+   * @param reader a new reader from {@link ArchiveReader#hashing}
+   * @param shownBytes the most bytes that {@code onEntry} receives from the start of each entry
+   */
+  public static List<String> unpack(
+      ArchiveReader reader, OutputStream state, int shownBytes, EntryStart.Receiver onEntry)
+      throws IOException {
+    try (StreamHash hash = new StreamHash(Cores.SEVERAL, state)) {
+      reader.hashStateWith(hash);
+      reader.countEntries(shownBytes, onEntry);
+      return verifyEnd(reader, _ -> {});
     }
   }
 

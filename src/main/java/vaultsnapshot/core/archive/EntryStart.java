@@ -8,7 +8,7 @@ import java.util.Arrays;
  * 2: value}}. The key or value is truncated if it doesn't fit in these bytes, or if the entry is
  * damaged. One instance is reused for all entries of an archive, because there can be millions.
  */
-final class EntryStart {
+public final class EntryStart {
   private static final byte KEY_TAG = 1 << 3 | 2;
   private static final byte VALUE_TAG = 2 << 3 | 2;
 
@@ -20,7 +20,7 @@ final class EntryStart {
 
   /** Receives each entry, with its offset in {@code state.bin} and its size. */
   @FunctionalInterface
-  interface Receiver {
+  public interface Receiver {
     void accept(EntryStart entry, long offset, long sizeBytes) throws IOException;
   }
 
@@ -39,7 +39,7 @@ final class EntryStart {
     return limit;
   }
 
-  byte[] key() {
+  public byte[] key() {
     return Arrays.copyOfRange(bytes, keyStart, keyEnd);
   }
 
@@ -63,7 +63,7 @@ final class EntryStart {
    *
    * @param sizeBytes the size of the whole entry
    */
-  boolean hasOnlyKeyAndValue(long sizeBytes) {
+  public boolean hasOnlyKeyAndValue(long sizeBytes) {
     if (bytes[0] != KEY_TAG || fullEnd(0) != keyEnd) {
       return false;
     }

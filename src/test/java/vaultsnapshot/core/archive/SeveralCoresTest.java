@@ -1,16 +1,12 @@
 package vaultsnapshot.core.archive;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.support.snapshots.ArchiveBuilder;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 import vaultsnapshot.support.snapshots.Verification;
@@ -18,21 +14,10 @@ import vaultsnapshot.support.snapshots.Verification;
 /** The archives are large enough for the threads to start. */
 final class SeveralCoresTest {
   private final byte[] archive = SyntheticSnapshot.ofAtLeast(5_000_000, 7);
-  @TempDir private Path folder;
 
   @Test
   void resultIsTheSameAsOnOneCore() throws IOException {
     assertThat(verify(archive)).isEqualTo(Verification.of(archive));
-  }
-
-  @Test
-  void unpackedFileHasAllEntries() throws IOException {
-    try (StagedFile file = StagedFile.createIn(folder)) {
-      UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-      assertThat(unpacked.raftIndex()).isEqualTo(7);
-      byte[] sums = unpacked.open(_ -> {}, () -> {}).readSums();
-      assertThat(new String(sums, UTF_8)).contains(Sha256.hex(file.open().readAllBytes()));
-    }
   }
 
   @Test
@@ -42,10 +27,6 @@ final class SeveralCoresTest {
     tar[inValue]++;
     byte[] changed = ArchiveBuilder.gzip(tar, Deflater.NO_COMPRESSION);
     assertThatThrownBy(() -> verify(changed)).hasMessageContaining("SHA-256");
-    try (StagedFile file = StagedFile.createIn(folder)) {
-      assertThatThrownBy(() -> new UnpackedArchive(new ByteArrayInputStream(changed), file))
-          .hasMessageContaining("SHA-256");
-    }
   }
 
   private static VerifiedSnapshot verify(byte[] archive) throws IOException {

@@ -14,7 +14,6 @@ import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ScriptInput;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.stream.StagedFile;
@@ -28,6 +27,7 @@ import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.vault.DataApi;
 

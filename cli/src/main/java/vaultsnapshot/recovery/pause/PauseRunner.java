@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
@@ -22,6 +21,7 @@ import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /**
  * Pauses the clients, writes a plan's storage records by restoring a modified snapshot, and checks

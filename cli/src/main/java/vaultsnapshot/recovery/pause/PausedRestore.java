@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.stream.ProgressInputStream;
@@ -41,6 +40,7 @@ import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.Pinning;
 import vaultsnapshot.vault.SnapshotApi;
@@ -308,7 +308,8 @@ public final class PausedRestore {
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
       UnpackedArchive content =
-          new SnapshotApi(cluster.within(DOWNLOAD_LIMIT)).unpackTo(fresh, _ -> tick.run());
+          new SnapshotApi(cluster.within(DOWNLOAD_LIMIT))
+              .download(_ -> tick.run(), archive -> new UnpackedArchive(archive, fresh));
       SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
       try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import vaultsnapshot.core.archive.ArchiveVerifier;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /**
  * Refuses to rewrite a snapshot that has content which the CLI doesn't recognize. A rewrite would

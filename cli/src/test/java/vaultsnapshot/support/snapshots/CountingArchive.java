@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import vaultsnapshot.core.archive.ArchiveContent;
-import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /** An unpacked copy of a snapshot that counts how its entries are read. */
 public final class CountingArchive implements SealedSnapshot.Archive, Closeable {

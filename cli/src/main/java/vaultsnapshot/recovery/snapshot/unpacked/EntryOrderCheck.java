@@ -1,6 +1,7 @@
-package vaultsnapshot.core.archive;
+package vaultsnapshot.recovery.snapshot.unpacked;
 
 import java.util.Arrays;
+import vaultsnapshot.core.archive.EntryStart;
 
 /**
  * Checks that storage keys ascend strictly, as unsigned bytes. Readers stop at the first key beyond

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.archive;
+package vaultsnapshot.recovery.snapshot.unpacked;
 
 import java.io.IOException;
 import java.util.Arrays;

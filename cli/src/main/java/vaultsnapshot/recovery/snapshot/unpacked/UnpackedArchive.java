@@ -1,4 +1,4 @@
-package vaultsnapshot.core.archive;
+package vaultsnapshot.recovery.snapshot.unpacked;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +11,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveReader;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.archive.EntryStart;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.StagedFile;
 
 /**
@@ -56,14 +63,13 @@ public final class UnpackedArchive {
    */
   public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
     this.state = state;
-    try (ArchiveReader reader = new ArchiveReader(new CompressedBytes(archive, (_, _) -> {}));
-        StreamHash hash = new StreamHash(Cores.SEVERAL, state)) {
+    try (ArchiveReader reader = ArchiveReader.hashing(archive)) {
       sizeBytes = reader.meta().stateSizeBytes();
       raftIndex = reader.meta().index();
       state.requireSpace(sizeBytes);
-      reader.hashStateWith(hash);
-      reader.countEntries(MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::addToIndex);
-      unknownContent = ArchiveVerifier.verifyEnd(reader, _ -> {});
+      unknownContent =
+          ArchiveVerifier.unpack(
+              reader, state, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::addToIndex);
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();
