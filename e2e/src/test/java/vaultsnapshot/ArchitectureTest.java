@@ -109,6 +109,7 @@ final class ArchitectureTest {
           "recovery.access",
           "recovery.inspect.diff",
           "recovery.inspect.usage",
+          "recovery.listing",
           "recovery.history",
           "recovery.foreign",
           "recovery.cluster",
@@ -123,6 +124,7 @@ final class ArchitectureTest {
           "recovery.snapshot.seal",
           "recovery.snapshot.storage",
           "recovery.snapshot.unpacked",
+          "recovery.tasks",
           "account",
           "vault",
           "core.backup",
@@ -186,15 +188,10 @@ final class ArchitectureTest {
         .filteredOn(type -> !reached.contains(type) && !type.getName().endsWith("package-info"))
         .extracting(JavaClass::getSimpleName)
         .containsExactlyInAnyOrder(
-            // The functions use constants of these two, which the compiler inlines.
+            // The functions use its constants, which the compiler inlines.
             "ConnectionHelp",
-            "NewestSnapshot",
-            // It needs the archive's private gzip classes.
-            "OuterGzip",
-            // It needs the catalog's private rules for retention and receipts.
-            "SnapshotPageReader",
-            // SnapshotPageReader returns it.
-            "SnapshotPage");
+            // It needs a dozen private parts of GzipContent and CompressedBytes.
+            "OuterGzip");
   }
 
   /** The layers alone would allow a cycle through a subpackage. */

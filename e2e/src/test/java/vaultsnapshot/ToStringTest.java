@@ -42,10 +42,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Checks that no {@code toString} method reveals a secret. */

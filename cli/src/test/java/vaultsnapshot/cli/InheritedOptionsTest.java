@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 final class InheritedOptionsTest {
   /** These are never suggested, or only without inherited options. */

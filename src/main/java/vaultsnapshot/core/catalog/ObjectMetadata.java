@@ -91,7 +91,7 @@ public final class ObjectMetadata {
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */
-  static Optional<RetentionDays> retentionDays(BucketObject stored) {
+  public static Optional<RetentionDays> retentionDays(BucketObject stored) {
     return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
 

@@ -86,7 +86,7 @@ public final class Retention {
   }
 
   /** Returns the shortest period that each snapshot gets, even once it isn't among the newest. */
-  static List<Stay> atLeast(Collection<ListedSnapshot> snapshots, RetentionDays days) {
+  public static List<Stay> atLeast(Collection<ListedSnapshot> snapshots, RetentionDays days) {
     return exceptNewest(snapshots, days, 0);
   }
 

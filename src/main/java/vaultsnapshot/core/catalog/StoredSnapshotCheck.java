@@ -10,7 +10,6 @@ import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.catalog.VerificationReport.SnapshotResult;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
@@ -115,7 +114,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */
-  Optional<Receipt> checkReceipt(SnapshotName name, BucketObject stored, List<String> problems)
+  public Optional<Receipt> checkReceipt(
+      SnapshotName name, BucketObject stored, List<String> problems)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     problems.addAll(lookup.problems());

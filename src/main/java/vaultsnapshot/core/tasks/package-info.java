@@ -1,7 +1,4 @@
-/**
- * Runs work that can block. {@code BoundedCall} aborts a call at a deadline, and {@code
- * ParallelCalls} runs several calls at a time.
- */
+/** Runs work that can block. {@code BoundedCall} aborts a call at a deadline. */
 @NullMarked
 package vaultsnapshot.core.tasks;
 

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Function;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.discovery.LeaderStatus;
@@ -38,6 +37,12 @@ import vaultsnapshot.core.vault.login.LoginApi;
  */
 public final class VaultClient implements AutoCloseable {
   /**
+   * The default number of concurrent requests. More could exceed a Vault rate limit quota and
+   * trigger its block_interval, or exceed a gateway's connection limit.
+   */
+  public static final int DEFAULT_PARALLELISM = 8;
+
+  /**
    * How many {@code sys/leader} requests are sent to detect a load balancer that routes each
    * request separately. If it picks one of three nodes at random, this many detect it with 99.9%
    * probability.
@@ -49,7 +54,7 @@ public final class VaultClient implements AutoCloseable {
 
   /** Creates a client that supports every auth method except {@code aws}. */
   public VaultClient(VaultSettings settings, Instant deadline) {
-    this(settings, ParallelCalls.DEFAULT_THREADS, deadline);
+    this(settings, DEFAULT_PARALLELISM, deadline);
   }
 
   /**
@@ -68,7 +73,7 @@ public final class VaultClient implements AutoCloseable {
    */
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
-    this(newSender(settings, ParallelCalls.DEFAULT_THREADS, deadline), awsSigner);
+    this(newSender(settings, DEFAULT_PARALLELISM, deadline), awsSigner);
   }
 
   private VaultClient(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {

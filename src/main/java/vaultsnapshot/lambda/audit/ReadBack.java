@@ -16,8 +16,8 @@ import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
-import vaultsnapshot.core.catalog.VerificationReport;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
@@ -241,7 +241,7 @@ final class ReadBack {
       throws IOException, InterruptedException {
     SealEntries.Collector seal = new SealEntries.Collector();
     StoredSnapshotCheck.Defects found = reader.findDefects(name, version, seal);
-    VerificationReport.SnapshotResult finding = found.snapshot();
+    SnapshotResult finding = found.snapshot();
     List<String> defects = finding.problems();
     if (StoredSnapshotCheck.isOnlyMoved(finding)) {
       return Optional.of(defects.getFirst() + ". Check that before you restore it.");

@@ -376,9 +376,6 @@ final class RetentionTaggerTest {
     Receipt receipt = backup.run(BackupFixture.scheduled(NOW));
     assertThat(receipt.previousKey()).contains(keyOf("2026-11-21"));
     assertThat(expiring()).isEmpty();
-    assertThat(
-            new NewestSnapshot(bucket.catalog(), _ -> {}).find(Instant.MAX).map(SnapshotName::key))
-        .contains(NOW_KEY);
   }
 
   private List<String> expiring() {

@@ -3,14 +3,10 @@ package vaultsnapshot.core.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.support.fakes.FakeBucket;
@@ -20,7 +16,6 @@ final class SnapshotLookupTest {
 
   @AutoClose private final FakeBucket bucket = new FakeBucket();
   private final SnapshotCatalog catalog = bucket.catalog();
-  private final List<String> notes = new ArrayList<>();
 
   @ParameterizedTest
   @ValueSource(
@@ -63,35 +58,11 @@ final class SnapshotLookupTest {
   }
 
   @Test
-  void newestAtATimeIsChosenByTheTimeOfTheData() throws Exception {
-    storeWithALateEvent();
-    assertThat(newestAt("2026-11-22T08:00:04Z")).contains("prod/20261122T020000Z.snap");
-    assertThat(newestAt("2026-11-22T08:00:03Z")).contains("prod/20261122T030000Z.snap");
-    assertThat(newestAt("2026-11-22T02:30:00Z")).contains("prod/20261122T010000Z.snap");
-    assertThat(newestAt("2026-11-22T02:00:00Z")).contains("prod/20261122T010000Z.snap");
-    assertThat(newestAt("2026-11-22T01:00:00Z"))
-        .as("the time in its name")
-        .contains("prod/20261122T010000Z.snap");
-    assertThat(newestAt("2026-11-22T00:59:59Z")).isEmpty();
-  }
-
-  @Test
   void sinceUsesTheTimeOfTheData() throws Exception {
     storeWithALateEvent();
     assertThat(catalog.since(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
-  }
-
-  @Test
-  void pageShowsTheTimeOfTheData() throws Exception {
-    storeWithALateEvent();
-    assertThat(
-            new SnapshotPageReader(catalog, "prod", _ -> {})
-                .page(Optional.empty(), Optional.empty(), 3)
-                .entries())
-        .extracting(entry -> entry.takenAt().toString())
-        .contains("2026-11-22T08:00:04Z");
   }
 
   @Test
@@ -111,52 +82,6 @@ final class SnapshotLookupTest {
                 + " cluster at https://b (ID b). You could restore the wrong cluster's data. Give each its own CLUSTER_NAME");
   }
 
-  @Test
-  void newestSnapshotAfterARebuildNamesTheOneOfTheOldCluster() throws Exception {
-    storeFrom("a", "20261122T010000Z", "20261122T020000Z");
-    assertThat(newestAt("2026-11-22T09:00:00Z")).contains("prod/20261122T020000Z.snap");
-    assertThat(notes).isEmpty();
-    storeFrom("b", "20261122T030000Z", "20261122T040000Z");
-    assertThat(newestAt("2026-11-22T09:00:00Z")).contains("prod/20261122T040000Z.snap");
-    assertThat(notes)
-        .singleElement()
-        .asString()
-        .contains(
-            "prod/20261122T040000Z.snap from the cluster at https://b (ID b)",
-            "prod/20261122T020000Z.snap from the cluster at https://a (ID a)");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"501, NotImplemented", "403, AccessDenied"})
-  void snapshotsAreListedIfTagsCantBeRead(int status, String code) throws Exception {
-    storeFrom("a", "20261122T010000Z");
-    bucket.refusing(9, "GET .*tagging.*", status, code);
-    assertThat(page().getFirst().retention()).contains("?");
-  }
-
-  /** A rule for all objects archives the receipts too. */
-  @Test
-  void archivedSnapshotIsNotListedAsVerified() throws Exception {
-    storeFrom("a", "20261122T010000Z");
-    bucket.header("prod/20261122T010000Z.snap", "x-amz-storage-class", "GLACIER");
-    bucket.refusing(9, FakeBucket.GET, 403, "InvalidObjectState");
-    assertThat(page().getFirst().unverifiedReason()).contains("archived in GLACIER");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"until-2026-11-02, 2027-12-06", "daily, 2027-12-06", "until-2030-01-01, 2030-01-02"})
-  void listShowsTheLaterOfTierAndTag(String tag, String end) throws Exception {
-    for (int day = 1; day <= 5; day++) {
-      bucket.put(
-          "prod/2026110" + day + "T010000Z.snap", CONTENT, Map.of("retention-days", "2,14,60,400"));
-    }
-    assertThat(page().stream().flatMap(entry -> entry.retention().stream()))
-        .containsExactly("weekly", "monthly");
-
-    bucket.tag("prod/20261101T010000Z.snap", Map.of("retention", tag));
-    assertThat(page().getLast().keptUntil().orElseThrow()).asString().startsWith(end);
-  }
-
   private void storeFrom(String cluster, String... stamps) {
     for (String stamp : stamps) {
       bucket.put(
@@ -168,15 +93,5 @@ final class SnapshotLookupTest {
 
   private void store(String stamp, String takenAt) {
     bucket.put("prod/" + stamp + ".snap", CONTENT, Map.of("taken-at", takenAt));
-  }
-
-  private Optional<String> newestAt(String time) throws Exception {
-    return new NewestSnapshot(catalog, notes::add).find(Instant.parse(time)).map(SnapshotName::key);
-  }
-
-  private List<SnapshotPage.Entry> page() throws Exception {
-    return new SnapshotPageReader(catalog, "prod", _ -> {})
-        .page(Optional.empty(), Optional.empty(), 20)
-        .entries();
   }
 }

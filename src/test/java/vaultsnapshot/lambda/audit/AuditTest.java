@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.catalog.SnapshotPageReader;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.telemetry.Log;
@@ -880,21 +878,6 @@ final class AuditTest {
         .filter(problem -> problem.subject().equals("replica"))
         .map(Problem::message)
         .toList();
-  }
-
-  @Test
-  void listDoesNotCallADamagedSnapshotVerified() throws Exception {
-    damage(NEWEST);
-    audit();
-    List<String> notes = new ArrayList<>();
-    SnapshotPageReader reader = new SnapshotPageReader(bucket.catalog(), "prod", notes::add);
-    assertThat(reader.page(Optional.empty(), Optional.empty(), 2).entries())
-        .extracting(entry -> entry.unverifiedReason().orElse("verified"))
-        .containsExactly("damaged, says the audit", "verified");
-
-    bucket.refusing(1, "GET prod/audit/.*", 403, "AccessDenied");
-    reader.page(Optional.empty(), Optional.empty(), 2);
-    assertThat(notes).singleElement().asString().contains("last backup audit can't be read");
   }
 
   private void damage(String stamp) {

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.HistoryOption;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.cluster.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * Renders suggested commands so that they work when pasted. Each command starts on a new line, and

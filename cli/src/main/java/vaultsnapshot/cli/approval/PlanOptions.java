@@ -13,9 +13,9 @@ import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.HttpTransport;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * The command-line options of {@code recover} and {@code undo} that control how a plan is shown,

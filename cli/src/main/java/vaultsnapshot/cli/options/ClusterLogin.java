@@ -9,7 +9,6 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
@@ -17,6 +16,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.VaultVariables;
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.event.Labels;
 import vaultsnapshot.recovery.foreign.ForeignFile;
+import vaultsnapshot.recovery.listing.NewestSnapshot;
 
 /**
  * Finds the snapshot that a command-line argument selects, such as a file, S3 key, label or time.

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 
 /**

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 
 /**

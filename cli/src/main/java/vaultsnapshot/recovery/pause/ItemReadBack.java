@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 
 /**

@@ -9,7 +9,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
@@ -17,6 +16,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.DroppedLeases;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check

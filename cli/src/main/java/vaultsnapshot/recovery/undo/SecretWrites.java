@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
@@ -21,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 

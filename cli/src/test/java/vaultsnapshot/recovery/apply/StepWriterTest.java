@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
@@ -21,6 +20,7 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.vault.SampleResponse;
 
 /** Checks what a run reports about one item, which it reads from a standby that lags a second. */

@@ -12,7 +12,6 @@ import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -27,6 +26,7 @@ import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /** Plans for the tests that need no server. */
 public final class SamplePlans {

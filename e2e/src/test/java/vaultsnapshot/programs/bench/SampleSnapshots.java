@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.snapshots.KvSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;

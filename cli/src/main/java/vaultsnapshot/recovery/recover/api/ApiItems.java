@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */

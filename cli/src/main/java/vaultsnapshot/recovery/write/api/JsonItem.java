@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
@@ -19,6 +18,7 @@ import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.tasks.Receiver;
 
 /**
  * Compares and writes an item that the API represents as one JSON object, such as a role, a policy

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
@@ -29,6 +28,7 @@ import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.recovery.tasks.Receiver;
 
 /** Compares and writes ACL policies. */
 public record Policies(LiveMount system, Products products) {

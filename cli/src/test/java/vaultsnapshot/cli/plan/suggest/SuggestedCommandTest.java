@@ -14,7 +14,6 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.notes.ReasonTexts;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -23,6 +22,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 final class SuggestedCommandTest {
   private static final String T1 = "2026-12-24T13:40Z";

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.catalog;
+package vaultsnapshot.recovery.listing;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -61,7 +61,7 @@ public record SnapshotPage(
    * Returns the page as indented JSON.
    *
    * @param deletedEarly the S3 keys of the snapshots that were deleted before they expired, as
-   *     found by {@link EarlyDeletions}; absent if that search wasn't possible
+   *     found by {@link EarlyDeletionSearch}; absent if that search wasn't possible
    */
   public String toJson(Optional<List<String>> deletedEarly) {
     JsonArray list = new JsonArray();

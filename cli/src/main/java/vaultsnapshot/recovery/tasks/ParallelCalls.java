@@ -1,4 +1,4 @@
-package vaultsnapshot.core.tasks;
+package vaultsnapshot.recovery.tasks;
 
 import java.io.IOException;
 import java.util.concurrent.CompletionService;
@@ -6,17 +6,17 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultClient;
 
 /**
  * Runs calls on a small thread pool. This speeds up requests, which spend most of their time
  * waiting for the server.
  */
 public final class ParallelCalls {
-  /**
-   * The default number of concurrent calls. More could exceed a Vault rate limit quota and trigger
-   * its block_interval, or exceed a gateway's connection limit.
-   */
-  public static final int DEFAULT_THREADS = 8;
+  /** The default number of concurrent calls, most of which are requests to Vault. */
+  public static final int DEFAULT_THREADS = VaultClient.DEFAULT_PARALLELISM;
 
   private final ExecutorService threads;
   private final CompletionService<Boolean> results;

@@ -26,6 +26,8 @@ import vaultsnapshot.core.catalog.RetentionPromise.Stored;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
+import vaultsnapshot.recovery.listing.EarlyDeletionSearch;
+import vaultsnapshot.recovery.listing.SnapshotPageReader;
 import vaultsnapshot.support.fakes.FakeBucket;
 
 /**
@@ -289,7 +291,7 @@ final class SimulatedStack {
 
   /** Returns what {@code list} reports as {@code deletedEarly}. */
   List<String> deletedEarly() throws IOException, InterruptedException {
-    return new EarlyDeletions(bucket.catalog(FakeBucket.settings(""))).find();
+    return new EarlyDeletionSearch(bucket.catalog(FakeBucket.settings(""))).find();
   }
 
   /** Returns a snapshot's state in {@code list}. */

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.catalog;
+package vaultsnapshot.recovery.listing;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.Problems;
@@ -23,12 +27,6 @@ import vaultsnapshot.core.text.Amounts;
  *     may want the old cluster's data. Also receives one about the snapshots that can't be read
  */
 public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
-  /**
-   * The label prefix of the backups that {@code restore} takes before it replaces a cluster's data.
-   * The search for the newest snapshot skips these backups.
-   */
-  public static final String PRE_RESTORE_LABEL_PREFIX = "before-restore";
-
   /** The most snapshots whose metadata a search reads. Each costs one S3 request. */
   private static final int MAX_CHECKED = 100;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.catalog;
+package vaultsnapshot.cli.backups;
 
 import com.google.gson.JsonObject;
 import java.time.Instant;
@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
-public record VerificationReport(List<Dated> snapshots) {
+record VerificationReport(List<Dated> snapshots) {
 
   /**
    * A snapshot's result with its time.
@@ -25,16 +26,6 @@ public record VerificationReport(List<Dated> snapshots) {
       return Stream.concat(result.problems().stream(), ageProblem.stream()).toList();
     }
   }
-
-  /**
-   * The result for one snapshot.
-   *
-   * @param key the snapshot's S3 key or file path
-   * @param content what the verifier found; absent if the snapshot is damaged or can't be read
-   * @param problems the reasons not to restore the snapshot
-   */
-  public record SnapshotResult(
-      String key, long sizeBytes, Optional<VerifiedSnapshot> content, List<String> problems) {}
 
   public boolean passed() {
     return snapshots.stream().allMatch(finding -> finding.problems().isEmpty());

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.catalog;
+package vaultsnapshot.recovery.listing;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +14,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Cores;
+import vaultsnapshot.core.catalog.DueSnapshots;
+import vaultsnapshot.core.catalog.LastAudit;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.RetentionTag;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.StoredSnapshotCheck;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.tasks;
+package vaultsnapshot.recovery.tasks;
 
 import java.io.IOException;
 

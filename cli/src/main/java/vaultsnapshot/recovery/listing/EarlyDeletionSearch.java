@@ -1,0 +1,96 @@
+package vaultsnapshot.recovery.listing;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import vaultsnapshot.core.catalog.EarlyDeletions;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.s3.DeletedObject;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
+
+/**
+ * Finds {@link EarlyDeletions} for the CLI, which doesn't know the stack's retention settings.
+ *
+ * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica
+ * bucket. But nobody can change the metadata of a stored object version. So tags are ignored, and
+ * the settings in a later snapshot's metadata can't shorten the retention period that a deleted
+ * snapshot was stored with. Only the environment variable RETENTION_DAYS can shorten it.
+ */
+public record EarlyDeletionSearch(SnapshotCatalog catalog) {
+  /**
+   * The default of the stack parameter RetentionDays. It applies if the settings that a deleted
+   * snapshot was stored with are unknown.
+   */
+  private static final RetentionDays USUAL_DAYS = new RetentionDays(2, 14, 60, 400);
+
+  /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
+  public List<String> find() throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = new EarlyDeletions(catalog).listDeleted();
+    if (deleted.isEmpty()) {
+      return List.of();
+    }
+    SnapshotListing folder = catalog.listFolder();
+    return EarlyDeletions.deletedEarly(deleted, folder, days(deleted, folder));
+  }
+
+  /**
+   * Like {@link #find}, but judges only the wanted snapshots that no longer exist, and ignores
+   * misdated ones.
+   */
+  public List<String> findAbsent(Predicate<SnapshotName> wanted)
+      throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = new EarlyDeletions(catalog).listCorrectlyDated();
+    Map<SnapshotName, DeletedObject> judged = new HashMap<>(deleted);
+    judged.keySet().removeIf(wanted.negate());
+    if (judged.isEmpty()) {
+      return List.of();
+    }
+    SnapshotListing folder = catalog.listFolder();
+    folder.snapshots().forEach(listed -> judged.remove(listed.name()));
+    return EarlyDeletions.deletedEarly(deleted, folder, days(judged, folder));
+  }
+
+  /** Returns the retention periods that apply to each deleted snapshot. */
+  private Map<SnapshotName, RetentionDays> days(
+      Map<SnapshotName, DeletedObject> deleted, SnapshotListing folder)
+      throws IOException, InterruptedException {
+    Map<SnapshotName, RetentionDays> days = new ConcurrentHashMap<>();
+    Optional<RetentionDays> given = catalog.bucket().settings().retentionDays();
+    if (given.isPresent()) {
+      deleted.keySet().forEach(name -> days.put(name, given.get()));
+      return days;
+    }
+    Optional<RetentionDays> newest = catalog.newestDays(folder);
+    // Read the retention settings from each deleted snapshot's own metadata, because any other
+    // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
+    ParallelCalls.run(calls -> {
+      for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
+        calls.add(() -> {
+          RetentionDays then = storedDays(each.getValue()).orElse(USUAL_DAYS);
+          days.put(each.getKey(), newest.map(then::orLonger).orElse(then));
+        });
+      }
+    });
+    return days;
+  }
+
+  /**
+   * Returns the retention settings in a deleted snapshot's metadata, or nothing if they can't be
+   * read. The request needs s3:GetObjectVersion, which read-only credentials can lack.
+   */
+  private Optional<RetentionDays> storedDays(DeletedObject object)
+      throws IOException, InterruptedException {
+    return Task.runOrEmptyIfRefused(() -> catalog.bucket().deleted().headOriginal(object))
+        .flatMap(found -> found)
+        .flatMap(ObjectMetadata::retentionDays);
+  }
+}
