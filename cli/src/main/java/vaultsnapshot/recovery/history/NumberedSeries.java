@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.history;
+
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The files whose names differ from one snapshot's only in their numbers, such as a counter or a
+ * date. Copying changes when a file was stored, so only its name can still show that an unreadable
+ * file is the newer backup.
+ */
+final class NumberedSeries {
+  /** A job that starts to compress or encrypt its backups adds an extension. */
+  private static final String MORE_EXTENSIONS = "(?:\\..*)?";
+
+  private final HistoryFile snapshot;
+
+  /** Matches the names in the series, with a group for each number. */
+  private final Pattern names;
+
+  NumberedSeries(HistoryFile snapshot) {
+    this.snapshot = snapshot;
+    this.names =
+        Pattern.compile(
+            Stream.of(snapshot.name().split("\\d+", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("(\\d++)", "", MORE_EXTENSIONS)));
+  }
+
+  /** Returns whether a file is in the series, and has a higher number than the snapshot. */
+  boolean continuesWith(HistoryFile file) {
+    return compareNumbers(file, snapshot) > 0;
+  }
+
+  /**
+   * Returns whether the readable files show that a higher number means a later backup. That isn't
+   * so if dates start with the day, or if numbers rotate. A single snapshot shows nothing.
+   */
+  boolean risesWithTime(List<HistoryFile> files) {
+    List<HistoryFile> byNumber =
+        files.stream()
+            .filter(file -> file.isSelectableByTime() && names.matcher(file.name()).matches())
+            .sorted(this::compareNumbers)
+            .toList();
+    List<HistoryFile> byTime =
+        byNumber.stream().sorted(Comparator.comparing(HistoryFile::time)).toList();
+    return byNumber.equals(byTime) && byTime.stream().map(HistoryFile::time).distinct().count() > 1;
+  }
+
+  /** Compares the names' numbers from left to right. A name outside the series comes first. */
+  private int compareNumbers(HistoryFile one, HistoryFile other) {
+    return Arrays.compare(numbersIn(one), numbersIn(other));
+  }
+
+  private BigInteger[] numbersIn(HistoryFile file) {
+    Matcher name = names.matcher(file.name());
+    int count = name.matches() ? name.groupCount() : 0;
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(group -> new BigInteger(name.group(group)))
+        .toArray(BigInteger[]::new);
+  }
+}
