@@ -62,6 +62,9 @@ public enum RequiredCapabilities {
   /**
    * The rules for restoring a snapshot. {@code RESTORE} and {@code PAUSE} share them, because a
    * pause also restores a snapshot.
+   *
+   * <p>Listing the quotas has an exact rule, because Vault would apply a rule for {@code sys/*} to
+   * that request before it tries {@code sys/quotas/rate-limit/*}.
    */
   private static final String ANY_RESTORE =
       """
@@ -72,6 +75,7 @@ public enum RequiredCapabilities {
       sys/config/state/sanitized: read
       sys/plugins/catalog: read
       sys/quotas/config: read update
+      sys/quotas/rate-limit: list
       sys/quotas/rate-limit/*: create read update delete list
       """;
 

@@ -48,8 +48,11 @@ public record PolicyText(String rules) {
       Pattern.compile("\"?(allowed|denied|required)_parameters\"?");
 
   private static final Pattern CONDITION =
-      Pattern.compile(
-          "(?i)\\b(required_parameters|(min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
+      Pattern.compile("(?i)\\b((min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
+
+  /** Doesn't match an empty list, which generated policies often have. */
+  private static final Pattern REQUIRES_PARAMETERS =
+      Pattern.compile("(?i)\\brequired_parameters\"?\\s*[=:{](?!\\s*\\[\\s*])");
 
   /** Matches a whole word or string, and the sign after it if it is a parameter's name. */
   private static final Pattern WORD = Pattern.compile("(" + STRING + "|[\\w-]++)\\s*([=:])?");
@@ -94,7 +97,9 @@ public record PolicyText(String rules) {
                 names.isEmpty() || (names.contains("*") && Collections.disjoint(names, sent)))
             .isPresent();
     boolean allowsParameters = sent.isEmpty() || (deniesNone && allowsAll);
-    return !allowsParameters || CONDITION.matcher(rules).find();
+    return !allowsParameters
+        || REQUIRES_PARAMETERS.matcher(rules).find()
+        || CONDITION.matcher(rules).find();
   }
 
   /**

@@ -132,6 +132,8 @@ final class PolicyRulesIT {
         "cato | allowed_parameters = { 'ttl' = [] } | true",
         "cian | allowed_parameters = { 'arn' = ['arn:aws:iam::*:role/app'] } | true",
         "cody | denied_parameters = { 'options' = [{'version' = '1'}], 'rate_limit_exempt_paths' = [] } | true",
+        "cyra | required_parameters = ['reason'] | true",
+        "cyan | required_parameters = [] | false",
         "cruz | denied_parameters = { 'arn' = ['arn:aws:iam::*:role/app'] } | false",
         "cleo | denied_parameters = { 'no_default_policy' = [] } | false",
         "cora | allowed_parameters = { '*' = [] } | false"
@@ -172,21 +174,28 @@ final class PolicyRulesIT {
   @Test
   void moreSpecificRulesLetThePauseEndDespiteARecreatedDenial() {
     policy("no-sys", rule("sys/*", "deny"));
-    String token = logIn("dave", "manual,no-sys,listing");
+    String token = logIn("dave", "manual,no-sys");
     String from = beforeDeletingAUser();
     vault.delete(POLICIES + "no-sys");
-    if (Product.chosen() == Product.VAULT) {
-      // Vault applies sys/* to a LIST of the quotas, although the manual has a rule for
-      // rate-limit/*.
-      assertThat(dangers(token, from)).contains(Problem.TOKEN_GAINS_DENIAL.note("no-sys"));
-      policy("listing", rule("sys/quotas/rate-limit", "list"));
-    }
 
     assertThat(vault.undo(vault.withToken(token), from).assertExitCode(0).output())
         .contains("has ended");
 
     assertThat(vault.has(POLICIES + "no-sys")).isTrue();
     assertThat(ClientPause.isIn(vault.read("sys/quotas/config"))).isFalse();
+  }
+
+  /** The policies of earlier manuals have only the rule for {@code rate-limit/*}. */
+  @Test
+  void recreatedDenialIsADangerOnVaultWithoutAnExactRuleForListingQuotas() {
+    policy("earlier", MANUAL.replace(rule("sys/quotas/rate-limit", "list").strip(), ""));
+    policy("not-sys", rule("sys/*", "deny"));
+    String token = logIn("earl", "earlier,not-sys");
+    String from = beforeDeletingAUser();
+    vault.delete(POLICIES + "not-sys");
+
+    assertThat(dangers(token, from).contains(Problem.TOKEN_GAINS_DENIAL.note("not-sys")))
+        .isEqualTo(Product.chosen() == Product.VAULT);
   }
 
   @Test

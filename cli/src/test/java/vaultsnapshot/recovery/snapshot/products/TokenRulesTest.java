@@ -75,6 +75,23 @@ final class TokenRulesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          false | "required_parameters": []
+          false | Required_Parameters = [ /* none */ ]
+          true  | "required_parameters": ["reason"]
+          true  | required_parameters = [""]
+          true  | required_parameters = [] required_parameters = [ "reason" ]
+          true  | required_parameters = [] min_wrapping_ttl = "1s"
+          true  | required_parameters = [] denied_parameters = { "rate" = [] }
+          """)
+  void emptyListOfRequiredParametersIsNoCondition(boolean restricts, String condition) {
+    assertThat(restrictsRate(condition)).isEqualTo(restricts);
+  }
+
   private static boolean restrictsRate(String condition) {
     PolicyText policy =
         new PolicyText("path \"*\" { capabilities = [\"update\"]\n%s }".formatted(condition));
