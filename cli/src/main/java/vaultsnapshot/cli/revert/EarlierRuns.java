@@ -19,6 +19,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.recovery.merge.UndoSelection;
 
 /**
  * Reminds the user of their own runs in an undo's period. If a run replaced a value that no
@@ -47,9 +48,15 @@ public final class EarlierRuns {
    *
    * @param fromFile the FROM snapshot, if it is a local file
    */
-  public record Period(String clusterId, Instant from, Instant to, Optional<Path> fromFile) {}
+  public record Period(
+      String clusterId,
+      Instant from,
+      Instant to,
+      Optional<Path> fromFile,
+      UndoSelection selection) {}
 
-  private record Run(String clusterId, Instant started, String reminder, String command) {}
+  private record Run(
+      RunDirectory directory, String clusterId, Instant started, String reminder, String command) {}
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
   public static List<String> between(CommandContext context, Period period) {
@@ -65,13 +72,13 @@ public final class EarlierRuns {
     List<String> all =
         Stream.ofNullable(parent.toFile().listFiles())
             .flatMap(Stream::of)
-            .flatMap(
-                directory -> read(new RunDirectory(directory.toPath()).instructions()).stream())
+            .flatMap(directory -> read(new RunDirectory(directory.toPath())).stream())
             .filter(run -> run.clusterId().equals(period.clusterId()))
             .filter(run -> period.fromFile().filter(file -> isBackupOf(run, file)).isEmpty())
             .filter(run ->
                 run.started().isAfter(period.from().minus(ROUNDING))
                     && run.started().isBefore(period.to().plus(ROUNDING)))
+            .filter(run -> PlannedPaths.mayOverlap(run.directory(), period.selection()))
             .sorted(Comparator.comparing(Run::started).reversed())
             .map(run -> run.reminder() + (withCommands ? run.command() : ""))
             .toList();
@@ -93,7 +100,8 @@ public final class EarlierRuns {
         .anyMatch(path -> run.command().contains(" undo " + SafeText.word(path.toString()) + " "));
   }
 
-  private static Optional<Run> read(Path file) {
+  private static Optional<Run> read(RunDirectory directory) {
+    Path file = directory.instructions();
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
@@ -116,7 +124,7 @@ public final class EarlierRuns {
                       Printable.line(command.group(1)), Printable.line(command.group(2).strip()))
               : "";
       return valueOf(RevertInstructions.CLUSTER, text)
-          .map(id -> new Run(id, started, reminder, quoted));
+          .map(id -> new Run(directory, id, started, reminder, quoted));
     } catch (IOException | DateTimeException unreadable) {
       // A reminder must not stop the undo.
       return Optional.empty();

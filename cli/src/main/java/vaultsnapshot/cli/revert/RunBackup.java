@@ -332,6 +332,7 @@ public final class RunBackup {
     }
     try {
       files.directory().write(files.directory().instructions(), String.join("\n\n", paragraphs));
+      PlannedPaths.save(files.directory(), selection.changes());
       return true;
     } catch (IOException unwritable) {
       return false;

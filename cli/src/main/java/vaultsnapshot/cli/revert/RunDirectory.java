@@ -59,6 +59,10 @@ record RunDirectory(Path path) {
     return path.resolve("paths");
   }
 
+  Path plannedPaths() {
+    return path.resolve("planned.json");
+  }
+
   Path instructions() {
     return path.resolve(INSTRUCTIONS);
   }
@@ -106,13 +110,14 @@ record RunDirectory(Path path) {
   }
 
   long sizeBytes() {
-    return Stream.of(before(), after(), pathFile(), instructions())
+    return Stream.of(before(), after(), pathFile(), plannedPaths(), instructions())
         .mapToLong(file -> file.toFile().length())
         .sum();
   }
 
   /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
   void delete() {
-    Stream.of(before(), pathFile(), instructions(), path).forEach(file -> file.toFile().delete());
+    Stream.of(before(), pathFile(), plannedPaths(), instructions(), path)
+        .forEach(file -> file.toFile().delete());
   }
 }

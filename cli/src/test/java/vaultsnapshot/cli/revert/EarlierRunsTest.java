@@ -9,10 +9,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Seed;
 
 final class EarlierRunsTest {
@@ -24,6 +27,11 @@ final class EarlierRunsTest {
           + "\n";
 
   @TempDir private Path runs;
+  private UndoSelection selection = selecting(Set.of(), Set.of());
+
+  private static UndoSelection selecting(Set<FullPath> paths, Set<FullPath> lines) {
+    return new UndoSelection("", paths, lines, Set.of(), Set.of(), Set.of());
+  }
 
   private List<String> adviceFor(String text) throws IOException {
     return adviceFor(text, Optional.empty());
@@ -33,7 +41,7 @@ final class EarlierRunsTest {
     Files.writeString(Files.createDirectories(runs.resolve("run")).resolve("revert.txt"), text);
     return EarlierRuns.between(
         runs,
-        new EarlierRuns.Period("ours", NOON, NOON.plusSeconds(3600), from),
+        new EarlierRuns.Period("ours", NOON, NOON.plusSeconds(3600), from, selection),
         /* withCommands= */ true);
   }
 
@@ -52,6 +60,49 @@ final class EarlierRunsTest {
   @CsvSource({"ours, theirs", "T12:10, T11:59", "T12:10, T13:01", "T12:10, noon"})
   void ignoresOtherClustersAndTimes(String part, String replacement) throws IOException {
     assertThat(adviceFor(FILE.replace(part, replacement))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // planned, value of --path, is shown
+    "kv/a, kv/a, true",
+    "kv/a, kv, true",
+    "kv/a, kv/b, false",
+    "kv/ab, kv/a, false",
+    "kv/, kv/a, true",
+    "team/kv/a, team/kv/, true",
+    "team/kv/a, kv/, false",
+    "sys/mounts/kv/tune, kv/, true",
+    "team/sys/auth/ldap/tune, team/auth/ldap, true",
+    "sys/mounts/kv/tune, kv/a, false"
+  })
+  void showsOnlyRunsAtTheSelectedPaths(String planned, String typed, boolean isShown)
+      throws IOException {
+    savePlanned("{\"paths\":[\"%s\"]}".formatted(planned));
+    selection = selecting(Set.of(new FullPath(typed)), Set.of());
+
+    assertThat(adviceFor(FILE)).hasSize(isShown ? 1 : 0);
+  }
+
+  @Test
+  void lineOfADeletedMountSelectsTheRunsInIt() throws IOException {
+    savePlanned("{\"paths\":[\"kv/a\"]}");
+    selection = selecting(Set.of(), Set.of(new FullPath("kv/")));
+
+    assertThat(adviceFor(FILE)).hasSize(1);
+  }
+
+  @Test
+  void showsARunWhosePathsAreUnknown() throws IOException {
+    selection = selecting(Set.of(new FullPath("other/")), Set.of());
+    assertThat(adviceFor(FILE)).as("a run of an earlier version").hasSize(1);
+
+    savePlanned("{\"paths\":[\"kv");
+    assertThat(adviceFor(FILE)).hasSize(1);
+  }
+
+  private void savePlanned(String json) throws IOException {
+    Files.writeString(Files.createDirectories(runs.resolve("run")).resolve("planned.json"), json);
   }
 
   @Test

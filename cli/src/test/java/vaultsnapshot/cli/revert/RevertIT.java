@@ -182,7 +182,8 @@ final class RevertIT {
     assertThat(commandOf(run).variables())
         .isEqualTo(Map.of("VAULT_ADDR", variables.get("VAULT_ADDR"), "VAULT_NAMESPACE", "root"));
     assertThat(commandOf(run).arguments()).hasSize(5);
-    for (String name : List.of("", "before.snap", "after.snap", "paths", "revert.txt")) {
+    for (String name :
+        List.of("", "before.snap", "after.snap", "paths", "planned.json", "revert.txt")) {
       assertThat(
               PosixFilePermissions.toString(
                   Files.getPosixFilePermissions(directories().getFirst().resolve(name))))
@@ -608,6 +609,32 @@ final class RevertIT {
   private void blockInstructions() {
     File file = directories().getFirst().resolve("revert.txt").toFile();
     assertThat(file.delete() && file.mkdir()).isTrue();
+  }
+
+  /** A run that overwrites only KV v2 secrets takes no backup, and so has no file of paths. */
+  @ParameterizedTest
+  @ValueSource(strings = {"kv1", "kv2"})
+  void undoOfOtherPathsDoesNotPointToTheRun(String type) {
+    String mount = "remind-" + type;
+    String data = type.equals("kv2") ? mount + "/data/" : mount + "/";
+    List<String> names = List.of("run/a", "run/b", "run/c", "run/d", "run/e", "run/f", "other");
+    vault.enable(mount, type);
+    names.forEach(name -> vault.write(data + name, "{'data':{'value':'old'}}"));
+    String from = vault.snapshot();
+    names.forEach(name -> vault.write(data + name, "{'data':{'value':'new'}}"));
+    vault
+        .recover(new TestCommandLine(variables), from, mount + "/run/", "--overwrite")
+        .assertExitCode(0);
+
+    for (String path : List.of("/other", "/ru", "/run/f", "/run", "/")) {
+      String undo =
+          vault
+              .undo(new TestCommandLine(variables), from, "--dry-run", "--path", mount + path)
+              .output();
+      assertThat(undo.contains("was the mistake"))
+          .as(undo)
+          .isEqualTo(!path.equals("/other") && !path.equals("/ru"));
+    }
   }
 
   @Test

@@ -41,7 +41,8 @@ final class RunBackupTest {
   void instructionsAreSavedBeforeTheFirstWrite() throws Exception {
     assertThat(backupOf(SECRET, "").begin(false)).isTrue();
 
-    assertThat(files()).containsExactlyInAnyOrder("before.snap", "paths", "revert.txt");
+    assertThat(files())
+        .containsExactlyInAnyOrder("before.snap", "paths", "planned.json", "revert.txt");
     assertThat(instructions()).contains("before the first write").doesNotContain("after.snap");
   }
 
@@ -53,7 +54,8 @@ final class RunBackupTest {
     backup.end(written(SECRET, true));
 
     assertThat(files())
-        .containsExactlyInAnyOrder("before.snap", "after.snap", "paths", "revert.txt");
+        .containsExactlyInAnyOrder(
+            "before.snap", "after.snap", "paths", "planned.json", "revert.txt");
     assertThat(instructions()).containsSubsequence("undo", "before.snap", "after.snap");
   }
 
@@ -75,7 +77,8 @@ final class RunBackupTest {
 
     backup.end(written(SECRET, true));
 
-    assertThat(files()).containsExactlyInAnyOrder("before.snap", "paths", "revert.txt");
+    assertThat(files())
+        .containsExactlyInAnyOrder("before.snap", "paths", "planned.json", "revert.txt");
     assertThat(instructions()).contains("and also any later edits");
   }
 
@@ -108,7 +111,7 @@ final class RunBackupTest {
     assertThat(backup.beginPause(Path.of("pause.snap"), "Restore it as a last resort.")).isTrue();
     backup.end(written(USER, false));
 
-    assertThat(files()).containsExactlyInAnyOrder("paths", "revert.txt");
+    assertThat(files()).containsExactlyInAnyOrder("paths", "planned.json", "revert.txt");
     assertThat(instructions())
         .containsSubsequence("undo pause.snap", "last resort", "and pause.snap");
   }

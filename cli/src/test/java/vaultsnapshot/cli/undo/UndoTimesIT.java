@@ -71,8 +71,12 @@ final class UndoTimesIT {
   }
 
   private static Result run(String command, InstantSource clock) {
-    return new CommandRunner(variables, clock)
-        .answer(vault.keys(), command.replaceAll("(?<= )\\d\\d:\\d\\d", DAY + "$0Z").split(" "));
+    return run(new CommandRunner(variables, clock), command);
+  }
+
+  private static Result run(CommandRunner cli, String command) {
+    return cli.answer(
+        vault.keys(), command.replaceAll("(?<= )\\d\\d:\\d\\d", DAY + "$0Z").split(" "));
   }
 
   @Test
@@ -153,6 +157,34 @@ final class UndoTimesIT {
   void endThatLeavesNoDoubtGoesOn(String end) {
     assertThat(JsonPlan.of(run("undo 13:40 " + end + " --dry-run --json"), 0).changes())
         .containsEntry("kv/db", "create");
+  }
+
+  @Test
+  void emptyPlanSaysThatTheSnapshotsInBetweenWereNotCompared() {
+    Map<String, String> other = new HashMap<>(vault.variables());
+    other.putAll(Buckets.newBucket("prod"));
+    Buckets.put(other, "prod/20251224T100000Z.snap", Path.of(vault.snapshot()));
+    vault.write("kv/brief", "{'a':'b'}");
+    Buckets.put(other, "prod/20251224T110000Z.snap", Path.of(vault.snapshot()));
+    vault.delete("kv/brief");
+    Buckets.put(other, "prod/20251224T120000Z.snap", Path.of(vault.snapshot()));
+    CommandRunner cli = new CommandRunner(other, InstantSource.system());
+
+    assertThat(run(cli, "undo 10:00 12:00 --dry-run").assertExitCode(0).output())
+        .containsOnlyOnce("1 other snapshot")
+        .contains("'undo' without times");
+    assertThat(run(cli, "undo 10:00 --dry-run").assertExitCode(0).output())
+        .contains("2 other snapshots");
+    assertThat(run(cli, "undo 10:00 12:00 --path kv/brief --dry-run").assertExitCode(2).output())
+        .contains("nothing has changed", "1 other snapshot");
+    assertThat(run(cli, "undo 10:00 11:00 --dry-run").assertExitCode(0).output())
+        .doesNotContain("without times");
+  }
+
+  @Test
+  void planWithChangesDoesNotMentionTheSnapshotsInBetween() {
+    assertThat(run("undo 12:23 15:23 --dry-run").assertExitCode(0).output())
+        .doesNotContain("without times");
   }
 
   @Test
