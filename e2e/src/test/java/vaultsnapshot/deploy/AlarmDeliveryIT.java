@@ -150,6 +150,13 @@ final class AlarmDeliveryIT {
   }
 
   @Test
+  void muteRulesThatAreNotFoundAreNone() {
+    answerForTooOldAlarm(
+        "ListAlarmMuteRules", CloudWatchAnswer.error(404, "ResourceNotFoundException"));
+    assertThat(run("status", 0)).doesNotContain("ListAlarmMuteRules", "  unknown");
+  }
+
+  @Test
   void outageIsUnknown() {
     answerForTooOldAlarm("DescribeAlarmHistory", new MockResponse.Builder().code(503).build());
     assertThat(run("status", 1)).contains("  unknown", "cloudwatch:DescribeAlarmHistory");

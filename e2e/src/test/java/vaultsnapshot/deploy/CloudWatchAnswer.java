@@ -28,6 +28,13 @@ public final class CloudWatchAnswer {
         .build();
   }
 
+  static MockResponse error(int status, String type) {
+    return of(Map.of("__type", "com.amazonaws.cloudwatch#" + type))
+        .newBuilder()
+        .code(status)
+        .build();
+  }
+
   private static void write(Buffer out, Object value) {
     switch (value) {
       case Map<?, ?> map -> {

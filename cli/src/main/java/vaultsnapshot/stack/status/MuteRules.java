@@ -9,6 +9,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmMuteRuleStatus;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmMuteRuleSummary;
+import software.amazon.awssdk.services.cloudwatch.model.ResourceNotFoundException;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.AwsAccount;
@@ -59,11 +60,7 @@ record MuteRules(AwsAccount account) {
   private List<Finding> find(CloudWatchClient cloudWatch, Map<String, String> alarms) {
     Map<String, List<String>> titlesByRule = new TreeMap<>();
     alarms.forEach((title, name) -> {
-      for (AlarmMuteRuleSummary rule :
-          cloudWatch
-              .listAlarmMuteRulesPaginator(
-                  request -> request.alarmName(name).statuses(AlarmMuteRuleStatus.ACTIVE))
-              .alarmMuteRuleSummaries()) {
+      for (AlarmMuteRuleSummary rule : activeRules(cloudWatch, name)) {
         titlesByRule.computeIfAbsent(rule.alarmMuteRuleArn(), _ -> new ArrayList<>()).add(title);
       }
     });
@@ -75,5 +72,19 @@ record MuteRules(AwsAccount account) {
                 "The mute rule %s suppresses alerts from %s. Wait until its mute window ends, or remove these alarms from the rule."
                     .formatted(rule.getKey(), String.join(", ", rule.getValue()))))
         .toList();
+  }
+
+  private static List<AlarmMuteRuleSummary> activeRules(CloudWatchClient cloudWatch, String alarm) {
+    try {
+      return cloudWatch
+          .listAlarmMuteRulesPaginator(
+              request -> request.alarmName(alarm).statuses(AlarmMuteRuleStatus.ACTIVE))
+          .alarmMuteRuleSummaries()
+          .stream()
+          .toList();
+    } catch (ResourceNotFoundException noRule) {
+      // AWS declares this error without saying when it occurs. Other alarms may still have rules.
+      return List.of();
+    }
   }
 }
