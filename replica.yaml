@@ -33,7 +33,7 @@ Parameters:
     Type: String
     Description: >-
       The main stack's replication role, such as arn:aws:iam::111122223333:role/vault-snapshot-ReplicationRole-*. Set this
-      only if the main stack is in another account. The role doesn't need to exist yet. Its name starts with the first 34
+      only if the main stack is in another account. The role doesn't need to exist yet. Its name starts with the first 35
       characters of the main stack's name.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:role/[A-Za-z0-9_+=.@/-]+[*]?)?$'

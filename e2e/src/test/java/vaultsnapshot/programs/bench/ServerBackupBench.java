@@ -23,6 +23,9 @@ public final class ServerBackupBench {
   private static final int SECRETS_PER_MEGABYTE = 250;
   private static final int LAMBDA_SECONDS = 900;
 
+  /** Half of Lambda's 625 Mbps, because the download and the upload may share that limit. */
+  private static final double LAMBDA_MEGABYTES_PER_SECOND = 625.0 / 8 / 2;
+
   private static final String CURL =
       "curl -fsS --cacert \"$VAULT_CACERT\" -H \"X-Vault-Token: $VAULT_TOKEN\" -o /dev/null \"$VAULT_ADDR/v1/sys/storage/raft/snapshot\"";
 
@@ -53,7 +56,7 @@ public final class ServerBackupBench {
             seconds,
             seconds / filled.getFirst().median(Cost::wallSeconds),
             rate,
-            rate * LAMBDA_SECONDS / 1e3);
+            Math.min(rate, LAMBDA_MEGABYTES_PER_SECOND) * LAMBDA_SECONDS / 1e3);
       }
     }
   }
