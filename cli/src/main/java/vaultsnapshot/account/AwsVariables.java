@@ -63,8 +63,7 @@ final class AwsVariables {
 
   /** Converts a file name to a path, expanding a leading {@code ~/}. */
   Path file(String name) {
-    String home = get("HOME").orElse(System.getProperty("user.home"));
-    return name.startsWith("~/") ? Path.of(home, name.substring(2)) : Path.of(name);
+    return HomeDirectory.configFile(name, variables);
   }
 
   private static Optional<String> nonBlank(@Nullable String value) {

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -60,12 +61,18 @@ public final class EarlierRuns {
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
   public static List<String> between(CommandContext context, Period period) {
-    return between(RunDirectory.parent(context), period, /* withCommands= */ true);
+    return between(context, period, /* withCommands= */ true);
   }
 
   /** Only names the files, because a script may run the first command that a refusal prints. */
   public static List<String> forRefusal(CommandContext context, Period period) {
-    return between(RunDirectory.parent(context), period, /* withCommands= */ false);
+    return between(context, period, /* withCommands= */ false);
+  }
+
+  private static List<String> between(CommandContext context, Period period, boolean withCommands) {
+    return StateDirectory.candidates(context).stream()
+        .flatMap(parent -> between(parent, period, withCommands).stream())
+        .toList();
   }
 
   static List<String> between(Path parent, Period period, boolean withCommands) {

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.SafetyBackup;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.restore.DiskSync;
 
 /**
  * The private directory that holds one run's snapshots, its list of paths, and how to revert it.
@@ -27,20 +29,17 @@ record RunDirectory(Path path) {
    */
   private static final long RESERVE_BYTES = 100_000_000;
 
-  /** Returns the directory that holds those of all runs. */
-  static Path parent(CommandContext context) {
-    return SafetyBackup.stateDirectory(context);
-  }
-
-  static RunDirectory create(CommandContext context) throws IOException {
+  /** Creates a new run's directory in {@code parent}, which holds those of all runs. */
+  static RunDirectory create(Path parent, Instant now) throws IOException {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-    Files.createDirectories(parent(context), ownerOnly);
-    String stamp = SnapshotName.stamp(context.clock().instant());
+    StateDirectory.create(parent);
+    String stamp = SnapshotName.stamp(now);
     for (int number = 1; true; number++) {
       try {
-        return new RunDirectory(
-            Files.createDirectory(parent(context).resolve(stamp + "-" + number), ownerOnly));
+        Path created = Files.createDirectory(parent.resolve(stamp + "-" + number), ownerOnly);
+        DiskSync.directory(parent);
+        return new RunDirectory(created);
       } catch (FileAlreadyExistsException taken) {
         // Another run started in the same second, so try the next number.
       }
@@ -67,12 +66,14 @@ record RunDirectory(Path path) {
     return path.resolve(INSTRUCTIONS);
   }
 
-  /** Replaces a file atomically, so that a full disk leaves its earlier content. */
+  /** Replaces a file atomically, so that a full disk or a power loss leaves its earlier content. */
   void write(Path file, String text) throws IOException {
     Path temporary = Files.createTempFile(path, ".", ".tmp");
     try {
       Files.write(temporary, (text + "\n").getBytes(StandardCharsets.UTF_8));
+      DiskSync.file(temporary);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      DiskSync.directory(path);
     } finally {
       Files.deleteIfExists(temporary);
     }

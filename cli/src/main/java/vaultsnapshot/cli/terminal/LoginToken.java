@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.account.HomeDirectory;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
@@ -78,8 +79,7 @@ public final class LoginToken {
   }
 
   private Path path(String name) {
-    String home = shell.text("HOME").orElse("/dev/null");
-    return Path.of(name.startsWith("~/") ? home + name.substring(1) : name);
+    return HomeDirectory.configFile(name, shell.variables());
   }
 
   /**

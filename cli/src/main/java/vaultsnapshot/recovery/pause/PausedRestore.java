@@ -32,6 +32,7 @@ import vaultsnapshot.recovery.cluster.Polling;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.ServerClock;
+import vaultsnapshot.recovery.restore.DiskSync;
 import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.Stage;
@@ -327,7 +328,7 @@ public final class PausedRestore {
   private void writeBackup(OpenSnapshot paused, Path backup) throws IOException {
     try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
       plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
-      file.force(true);
+      DiskSync.file(backup);
     } catch (ClosedByInterruptException | ExplainedException | FileSystemException known) {
       throw known;
     } catch (IOException refused) {

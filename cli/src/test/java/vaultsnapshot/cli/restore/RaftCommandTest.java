@@ -26,8 +26,7 @@ final class RaftCommandTest {
   void joinSaysWhatTheNodeNeeds(String replaced, String replacement, String message) {
     try (FakeVault node = FakeVault.startWithoutTls().replaceInSealStatus(replaced, replacement)) {
       node.answer("/v1/sys/storage/raft/join", FakeVault.json(200, "{\"joined\":true}"));
-      TestCommandLine cli =
-          new TestCommandLine(Map.of("VAULT_ADDR", node.address().toString(), "HOME", ""));
+      TestCommandLine cli = new TestCommandLine(Map.of("VAULT_ADDR", node.address().toString()));
       assertThat(cli.run(List.of(), "raft", "join", "https://leader:8200")).as(cli.err()).isZero();
       assertThat(cli.out()).contains(message);
     }

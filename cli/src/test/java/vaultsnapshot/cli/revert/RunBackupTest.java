@@ -60,6 +60,18 @@ final class RunBackupTest {
   }
 
   @Test
+  void instructionsAreUpdatedAfterCtrlC() throws Exception {
+    RunBackup backup = backupOf(SECRET, "");
+    backup.begin(false);
+
+    Thread.currentThread().interrupt();
+    backup.end(written(SECRET, false));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(instructions()).containsSubsequence("undo", "before.snap", "after.snap");
+  }
+
+  @Test
   void failedBackupLeavesNoSnapshotAndCanBeDeclined() throws Exception {
     downloadBreaks = true;
 

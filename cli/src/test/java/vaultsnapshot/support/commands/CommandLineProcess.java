@@ -158,6 +158,8 @@ public final class CommandLineProcess {
             .redirectError(err.toFile());
     builder.environment().clear();
     builder.environment().putAll(StateHome.variables());
+    // Without HOME, the CLI would find the login of the person who runs the tests.
+    builder.environment().put("HOME", "/nonexistent");
     builder.environment().put("PATH", System.getenv("PATH"));
     builder.environment().putAll(aws.environment());
     builder.environment().putAll(environment);

@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.regex.Pattern;
+
+/**
+ * Syncs a local backup to disk before the cluster is changed, so that the backup survives a power
+ * loss. Some file systems refuse to sync, and a backup on them is still better than none.
+ */
+public final class DiskSync {
+  /** EIO, ENOSPC and EDQUOT mean that the data wasn't stored. Java gives only their texts. */
+  private static final Pattern FAILED_WRITE =
+      Pattern.compile("(?i)Input/output error|I/O error|No space left|quota exceeded");
+
+  private DiskSync() {}
+
+  /**
+   * Syncs a file, and then tries its directory.
+   *
+   * @throws IOException if the disk reports that it couldn't store the file, or Ctrl-C interrupts
+   */
+  public static void file(Path file) throws IOException {
+    try {
+      force(file, StandardOpenOption.WRITE);
+    } catch (ClosedByInterruptException interrupted) {
+      throw interrupted;
+    } catch (IOException failure) {
+      if (FAILED_WRITE.matcher(String.valueOf(failure.getMessage())).find()) {
+        throw failure;
+      }
+    }
+    directory(file.toAbsolutePath().resolveSibling(""));
+  }
+
+  /** Tries to sync a directory, which stores the names of its new and renamed files. */
+  public static void directory(Path directory) {
+    try {
+      force(directory, StandardOpenOption.READ);
+    } catch (IOException refused) {
+      // The directory can be writable but not readable, or on a file system that syncs only files.
+    }
+  }
+
+  /** Tries to sync every directory above a new one, because they can be new too. */
+  public static void ancestorsOf(Path directory) {
+    for (Path each = directory.getParent(); each != null; each = each.getParent()) {
+      directory(each);
+    }
+  }
+
+  private static void force(Path path, OpenOption mode) throws IOException {
+    // An interrupted thread can't use a channel, but revert.txt is also saved after Ctrl-C.
+    boolean wasInterrupted = Thread.interrupted();
+    try (FileChannel channel = FileChannel.open(path, mode)) {
+      channel.force(true);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
