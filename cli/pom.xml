@@ -102,7 +102,7 @@
             </goals>
             <configuration>
               <finalName>vault-snapshot-lambda-${project.version}</finalName>
-              <outputDirectory>${repository.root}/target</outputDirectory>
+              <outputDirectory>${repository.root}/target/unfinished</outputDirectory>
               <attach>false</attach>
               <descriptors>
                 <descriptor>src/main/assembly/cli.xml</descriptor>
@@ -118,6 +118,29 @@
                   <Multi-Release>true</Multi-Release>
                 </manifestEntries>
               </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Renames the finished jar, so that an interrupted build or a full disk leaves the previous one intact. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>move-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>mv</executable>
+              <workingDirectory>${repository.root}/target</workingDirectory>
+              <arguments>
+                <argument>-f</argument>
+                <argument>unfinished/vault-snapshot-lambda-${project.version}-cli.jar</argument>
+                <argument>.</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

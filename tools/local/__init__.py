@@ -1,9 +1,10 @@
 """Code that the project's scripts share."""
 
-import pathlib
+from . import homes
 
+CACHE_IN_HOME = ".cache/vault-snapshot-lambda"
 # This folder is outside the project, because `sam build` copies the whole project folder.
-INSTALL_FOLDER = pathlib.Path.home() / ".cache" / "vault-snapshot-lambda"
+INSTALL_FOLDER = homes.home_for_writing() / CACHE_IN_HOME
 
 
 def without_credentials(environment):

@@ -3,6 +3,7 @@
 import concurrent.futures
 import os
 import pathlib
+import re
 import shlex
 import signal
 import subprocess
@@ -17,7 +18,9 @@ SCRIPTS = "bench cli/src/main/assembly/vault-snapshot demo drill mvnw test tools
 PROGRESS_INTERVAL_SECONDS = 20
 LOG_TAIL_LINES = 40
 # Maven prints this advice after errors.
-MAVEN_ADVICE = ("[Help 1]", "-e switch", "-X switch", "For more information about", "mvn spotless:apply")
+MAVEN_ADVICE = ("[ERROR] [Help ", "-e switch", "-X switch", "For more information about", "mvn spotless:apply")
+# Maven 3.8 appends this to the line that gives the cause.
+MAVEN_HELP_LINK = re.compile(r" -> \[Help \d+]$")
 
 # Signals interrupt only the main thread. It stops the commands of the others.
 _running = set()
@@ -82,8 +85,9 @@ def tail(log):
 
 def maven_errors(log):
     """Returns the errors in a Maven log, or its end if it has none. The compiler's warnings are errors, too."""
-    errors = [line for line in log.read_text(errors="replace").splitlines()
-              if line.startswith(("[ERROR]", "[WARNING] /")) and not any(advice in line for advice in MAVEN_ADVICE)]
+    lines = [MAVEN_HELP_LINK.sub("", line) for line in log.read_text(errors="replace").splitlines()]
+    errors = [line for line in lines
+              if line.startswith(("[ERROR] ", "[WARNING] /")) and not any(advice in line for advice in MAVEN_ADVICE)]
     return "\n".join(errors[:LOG_TAIL_LINES]) or tail(log)
 
 
@@ -139,7 +143,7 @@ def _print_progress(title, started, ended):
         say(f"{title}: {time.monotonic() - started:.0f} s ...")
 
 
-def run_main(main, name):
+def run_main(main, name, failure_code=1):
     """Runs main and exits with its result. Prints a ScriptError without a traceback.
 
     SIGTERM and SIGHUP stop the script like Ctrl-C, so that it cleans up. The Java programs that it starts don't get
@@ -148,14 +152,16 @@ def run_main(main, name):
     def interrupt(number, frame):
         raise KeyboardInterrupt
 
-    signal.signal(signal.SIGTERM, interrupt)
-    signal.signal(signal.SIGHUP, interrupt)
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        # nohup ignores SIGHUP. With a handler here, the program that replaces this process would die of it.
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, interrupt)
     java_variables.remove_logging_and_collector(os.environ)
     try:
         sys.exit(_explaining_file_modes(main))
     except ScriptError as error:
         say(f"{name}: {error}")
-        sys.exit(1)
+        sys.exit(failure_code)
     except KeyboardInterrupt:
         say(f"{name}: stopped")
         sys.exit(130)

@@ -6,7 +6,7 @@ import pathlib
 import re
 import shutil
 
-from . import console, prerequisites, runtimes, without_credentials
+from . import CACHE_IN_HOME, console, homes, prerequisites, runtimes, without_credentials
 
 JAVA_VERSION = 25
 
@@ -38,10 +38,14 @@ def environment(with_servers=False):
 
     with_servers also provides the Python for the local servers.
     """
-    variables = {**os.environ, "JAVA_HOME": str(find_jdk())}
+    home = str(find_jdk())
+    # ~/.mavenrc can replace JAVA_HOME. Maven's toolchains plugin then finds the JDK through the second variable.
+    variables = {**os.environ, "JAVA_HOME": home, f"JAVA{JAVA_VERSION}_HOME": home}
     if not prerequisites.has_maven(without_credentials(variables)):
         console.check_file_modes()
         variables["PATH"] = f"{prerequisites.WRAPPER}{os.pathsep}{variables.get('PATH', os.defpath)}"
+        # The wrapper installs Maven here. By default, it uses HOME, even if that is another user's.
+        variables.setdefault("MAVEN_USER_HOME", str(homes.home_for_writing() / ".m2"))
         # Without unzip, the wrapper downloads another file, and reports that its hash is wrong.
         if not shutil.which("unzip"):
             raise prerequisites.missing("unzip")
@@ -61,15 +65,23 @@ def _is_suitable(home):
 def _candidates():
     if os.environ.get("JAVA_HOME"):
         yield pathlib.Path(os.environ["JAVA_HOME"])
-    toolchains = pathlib.Path.home() / ".m2" / "toolchains.xml"
-    if toolchains.is_file():
-        yield from map(pathlib.Path, re.findall(r"<jdkHome>\s*([^<]+?)\s*</jdkHome>", toolchains.read_text()))
+    yield from _maven_toolchains()
     java = shutil.which("java")
     if java:
         yield pathlib.Path(java).resolve().parent.parent
     for pattern in INSTALL_LOCATIONS:
-        yield from map(pathlib.Path, sorted(glob.glob(os.path.expanduser(pattern)), reverse=True))
+        yield from map(pathlib.Path, sorted(glob.glob(homes.expand(pattern)), reverse=True))
     yield prerequisites.CACHED_JDK
+    # After `sudo -E`, root has its own cache, but doesn't need to download the JDK that the user has.
+    yield homes.home() / CACHE_IN_HOME / "jdk" / "home"
+
+
+def _maven_toolchains():
+    try:
+        toolchains = (homes.home() / ".m2" / "toolchains.xml").read_text(errors="replace")
+    except OSError:
+        return []
+    return map(pathlib.Path, re.findall(r"<jdkHome>\s*([^<]+?)\s*</jdkHome>", toolchains))
 
 
 def _version(home):

@@ -11,7 +11,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-from . import INSTALL_FOLDER
+from . import INSTALL_FOLDER, homes
 from .console import ScriptError
 
 TOOLS = pathlib.Path(__file__).resolve().parent.parent
@@ -55,7 +55,7 @@ def _pythons() -> Iterator[str]:
         if found:
             yield found
         # pyenv's commands on PATH work only for activated versions.
-        pyenv = os.environ.get("PYENV_ROOT", os.path.expanduser("~/.pyenv"))
+        pyenv = os.environ.get("PYENV_ROOT", homes.expand("~/.pyenv"))
         yield from sorted(glob.glob(f"{pyenv}/versions/3.{minor}.*/bin/python3.{minor}"))
         yield from glob.glob(f"/opt/homebrew/bin/python3.{minor}")
     yield sys.executable

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import pathlib
+import re
 
 from . import INSTALL_FOLDER
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+# Some scripts begin as shell scripts, to say what to install if Python is missing.
+PYTHON_HEADER = re.compile(rb"#!/usr/bin/env python|#!/bin/sh\n(#.*\n)*'eval' .*exec python3 ")
 # These have no type annotations. Don't add to this list.
 UNCHECKED = (
     "demo", "drill", "test", "vault-snapshot", "bench/recover", "bench/run",
@@ -39,4 +42,4 @@ def _files(root: pathlib.Path) -> list[pathlib.Path]:
 def _is_python(file: pathlib.Path) -> bool:
     if not file.is_file() or file.suffix:
         return file.suffix == ".py"
-    return file.read_bytes().startswith(b"#!/usr/bin/env python")
+    return PYTHON_HEADER.match(file.read_bytes()) is not None

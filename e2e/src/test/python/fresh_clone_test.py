@@ -28,7 +28,7 @@ class FreshCloneTest(unittest.TestCase):
         for script in ("demo", "drill", "test", "vault-snapshot"):
             with self.subTest(script):
                 result = self.call(str(ROOT / script), PATH=str(self.folder))
-                self.assertEqual(1, result.returncode)
+                self.assertEqual(3 if script == "vault-snapshot" else 1, result.returncode)
                 self.assertRegex(result.stderr, "(?s)apt install python3.*dnf install.*brew install")
 
     def test_only_old_maven_is_replaced_by_the_wrapper(self) -> None:
@@ -88,9 +88,13 @@ class FreshCloneTest(unittest.TestCase):
         self.assertIn(str(self.folder / "linters"), self.call(str(self.folder / "linters/bin/pip"), "--version").stdout)
 
     def test_new_scripts_need_type_annotations(self) -> None:
-        self.write("new-script", "#!/usr/bin/env python3\ndef main(arguments):\n    pass\n")
+        shell_and_python = "\n".join((ROOT / "demo").read_text().splitlines()[:3])
+        for name, header in (("python", "#!/usr/bin/env python3"), ("both", shell_and_python)):
+            self.write(name, f"{header}\ndef main(arguments):\n    pass\n")
+        self.write("shell", '#!/bin/sh\nexec python3 -m http.server "$@"\n')
         for name, command in python_lint.commands(self.folder).items():
             with self.subTest(name):
+                self.assertEqual([str(self.folder / "both"), str(self.folder / "python")], command[-2:])
                 self.assertRegex(self.call(*command).stdout, "missing a type annotation|Missing type annotation")
 
     def copy_poms(self) -> None:

@@ -73,13 +73,14 @@ class MachineSettingsTest(unittest.TestCase):
             self.write(home / "bin" / name, java).chmod(0o755)
         clone = self.copy_project()
         self.write(clone / "target/vault-snapshot-lambda-1-cli.jar", "")
+        archive = shutil.copy(ARCHIVE_LAUNCHER, self.write(self.folder / "vault-snapshot.jar", "").parent)
         for seed in range(20):
             chance = random.Random(seed)
             typed = {name: chance.choices(REMOVED + KEPT, k=chance.randrange(6)) for name in VARIABLES}
             variables = {name: "".join(chance.choice((" ", "  ", "\t", "\n")) + option for option in options)
                          for name, options in typed.items()}
             expected = [" ".join(option for option in options if option in KEPT) for options in typed.values()]
-            for launcher in (clone / "vault-snapshot", ARCHIVE_LAUNCHER):
+            for launcher in (clone / "vault-snapshot", archive):
                 with self.subTest(launcher=launcher, seed=seed):
                     started = self.call(launcher, variables={**variables, "JAVA_HOME": str(home)}, check=False)
                     _, arguments, *received = started.stdout.splitlines()
@@ -97,6 +98,13 @@ class MachineSettingsTest(unittest.TestCase):
         variables = {"JAVA_TOOL_OPTIONS": "-XX:+UseG1GC -verbose:gc", "SAM_CLI_TELEMETRY": "0"}
         with self.subTest("the first ./vault-snapshot"):
             self.assertEqual("started\n", self.call(clone / "vault-snapshot", variables=variables).stdout)
+        with self.subTest("a build never writes into the jar, which an interruption would leave damaged"):
+            jar = next((clone / "target").glob("*-cli.jar"))
+            os.link(jar, self.folder / "previous.jar")
+            os.utime(jar, (0, 0))
+            self.assertEqual("started\n", self.call(clone / "vault-snapshot", variables=variables).stdout)
+            self.assertNotEqual(0, jar.stat().st_mtime)
+            self.assertEqual(0, (self.folder / "previous.jar").stat().st_mtime)
         with self.subTest("sam build"):
             shutil.copy(ROOT / "src/test/resources/samconfig.toml", clone)
             self.call(INSTALL_FOLDER / "linters/bin/python", "-m", "samcli", "build", variables=variables, cwd=clone)
@@ -129,7 +137,7 @@ class MachineSettingsTest(unittest.TestCase):
         for script in ("demo", "drill", "test", "tools/long-tests", "vault-snapshot"):
             with self.subTest(script):
                 result = self.call(sys.executable, project / script, variables={"PATH": str(programs)}, check=False)
-                self.assertEqual(1, result.returncode)
+                self.assertEqual(3 if script == "vault-snapshot" else 1, result.returncode)
                 self.assertNotIn("Traceback", result.stderr)
                 advice = (result.stdout + result.stderr).splitlines()[-1].partition(" Run: ")[2]
                 self.assertIn("chmod", advice)

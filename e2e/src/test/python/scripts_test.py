@@ -121,7 +121,8 @@ class ScriptsTest(unittest.TestCase):
 
     def test_crashes_write_no_memory_to_disk(self):
         jdk_home = self.fake_jdk("""echo 'openjdk version "25.0.1"' "$@"; ulimit -c""")
-        for script in (ROOT / "vault-snapshot", ROOT / "cli/src/main/assembly/vault-snapshot"):
+        (self.folder / "vault-snapshot.jar").touch()
+        for script in (ROOT / "vault-snapshot", shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", self.folder)):
             with self.subTest(script):
                 started = run("sh", "-c", 'ulimit -Sc "$(ulimit -Hc)"; "$0" list', script,
                               env={**os.environ, "JAVA_HOME": str(jdk_home)})
@@ -302,6 +303,7 @@ class ReleaseTest(unittest.TestCase):
         write_script(home / "bin/java", """echo 'openjdk version "21.0.5"'""")
         launcher = self.folder / "vault-snapshot"
         shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", launcher)
+        (self.folder / "vault-snapshot.jar").touch()
         environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "JAVA_HOME": str(home)}
         result = subprocess.run([launcher, "list"], capture_output=True, text=True, env=environment)
         self.assertEqual(3, result.returncode)

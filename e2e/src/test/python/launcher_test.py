@@ -1,0 +1,136 @@
+"""Tests that the launchers start on any host, or say why they can't."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import unittest
+
+from launchers import ROOT, STRANGER, LauncherTestCase
+
+VERSION = r"^vault-snapshot \S+\n$"
+# What Maven 3.8.7 prints if its mirror refuses a library.
+REFUSED_LIBRARY = """\
+[INFO] BUILD FAILURE
+[ERROR] Failed to execute goal on project app: Could not transfer artifact example:library:jar:1: status: 403 -> [Help 1]
+[ERROR]\x20
+[ERROR] To see the full stack trace of the errors, re-run Maven with the -e switch.
+[ERROR] For more information about the errors and possible solutions, please read the following articles:
+[ERROR] [Help 1] http://cwiki.apache.org/confluence/display/MAVEN/DependencyResolutionException
+"""
+# Prints the cache and the JDK of the scripts. The argument replaces root's home in its passwd entry.
+PRINT_CACHE = """
+import pwd, sys
+pwd.getpwuid = lambda uid: pwd.struct_passwd(("root", "x", 0, 0, "", sys.argv[1], ""))
+from local import INSTALL_FOLDER, jdk
+jdk.INSTALL_LOCATIONS = ()
+print(INSTALL_FOLDER, jdk._find(), sep="\\n")
+"""
+
+
+class LauncherTest(LauncherTestCase):
+    def test_user_without_a_usable_home_can_run(self) -> None:
+        self.require_other_user()
+        for launcher in self.launchers:
+            for home in (self.directory("unreadable", mode=0o700), None, ""):
+                with self.subTest(launcher=launcher, home=home):
+                    # Without JAVA_HOME, the clone's launcher looks for a JDK in the home directory.
+                    result = self.call(launcher, "--version", user=STRANGER, HOME=home, JAVA_HOME=None,
+                                       PATH=f"{self.variables['JAVA_HOME']}/bin:{self.variables['PATH']}")
+                    self.assertRegex(result.stdout, VERSION, result.stderr)
+
+    def test_launchers_pass_the_same_options(self) -> None:
+        self.use_java('printf "%s\\n" "$@"')
+        clone, archive = ({word for word in self.call(launcher).stdout.splitlines() if word.startswith("-X")}
+                          for launcher in self.launchers)
+        # These depend on the machine, and on the start-up cache.
+        self.assertEqual([], [option for option in clone ^ archive if "Shared" not in option and "Tiered" not in option])
+        self.assertIn("-XX:-UsePerfData", clone)
+
+    def test_java_that_cannot_run_is_exit_code_3(self) -> None:
+        # As for a Java that needs glibc, on Alpine.
+        self.use_java("#!/missing/loader\n")
+        shells = [[shell, str(self.archive)] for shell in ("sh", "bash", "zsh") if shutil.which(shell)]
+        for command in ([str(self.clone)], *shells):
+            with self.subTest(command):
+                self.assertIn("bin/java", self.assert_failed(self.call(*command)))
+
+    def test_missing_jar_is_exit_code_3(self) -> None:
+        self.archive.with_name("vault-snapshot.jar").unlink()
+        self.assertIn("can't read", self.assert_failed(self.call(self.archive)))
+
+    def test_unreadable_jar_is_exit_code_3(self) -> None:
+        self.require_other_user()
+        for launcher, jar in ((self.clone, self.jar), (self.archive, self.archive.with_name("vault-snapshot.jar"))):
+            with self.subTest(launcher):
+                jar.chmod(0o600)
+                self.assertIn(jar.name, self.assert_failed(self.call(launcher, user=STRANGER)))
+
+    def test_incomplete_clone_is_exit_code_3(self) -> None:
+        (self.clone.parent / "tools/local/console.py").unlink()
+        self.assertEqual(1, len(self.assert_failed(self.call(self.clone)).splitlines()))
+
+    def test_refused_library_is_named(self) -> None:
+        self.jar.unlink()
+        self.use_maven(f"cat <<'END'\n{REFUSED_LIBRARY}END\nexit 1")
+        output = self.assert_failed(self.call(self.clone))
+        self.assertIn("example:library:jar:1: status: 403\n", output)
+        self.assertNotIn("Help 1", output)
+
+    @unittest.skipUnless(os.path.exists("/dev/full"), "needs /dev/full")
+    def test_full_disk_leaves_the_old_jar(self) -> None:
+        self.use_maven("echo Compiling")
+        os.utime(self.jar, (0, 0))
+        (self.jar.parent / "build.log").symlink_to("/dev/full")
+        result = self.call(self.clone, "--version")
+        self.assertRegex(result.stdout, VERSION, result.stderr)
+        self.assertRegex(result.stderr, "No space left on device\n.*Using the old jar")
+        with self.subTest("standard error is on that disk too"):
+            self.assertRegex(self.call("sh", "-c", '"$0" --version 2>/dev/full', self.clone).stdout, VERSION)
+
+    def test_with_jdk_survives_a_mavenrc(self) -> None:
+        # Maven's script reads ~/.mavenrc like this, and its toolchains plugin tries each JAVA*_HOME.
+        (self.folder / "home/.mavenrc").write_text("export JAVA_HOME=/older\n")
+        self.use_maven('. "$HOME/.mavenrc"; env | grep "^JAVA.*_HOME="')
+        found = self.assert_exit_code(0, self.call(self.clone.parent / "tools/with-jdk", "mvn", "package"))
+        self.assertIn(f"={self.variables['JAVA_HOME']}\n", found)
+
+    def test_root_keeps_its_cache_out_of_another_users_home(self) -> None:
+        self.require_other_user()
+        own, users, roots = self.directory("root"), self.directory("user", STRANGER), self.directory("workspace")
+        (self.folder / "link").symlink_to(users)
+        for home, passwd_home, expected in ((users, own, own), (self.folder / "link", own, own), (roots, own, roots),
+                                            (users, self.folder / "missing", users)):
+            with self.subTest(home=home, passwd_home=passwd_home):
+                self.assertEqual(f"{expected}/.cache/vault-snapshot-lambda", self.cache_and_jdk(home, passwd_home)[0])
+
+    def test_root_finds_the_jdk_in_the_users_cache(self) -> None:
+        self.require_other_user()
+        home = self.directory("user", STRANGER)
+        cached = self.directory("user/.cache/vault-snapshot-lambda/jdk") / "home"
+        cached.symlink_to(self.variables["JAVA_HOME"])
+        self.assertEqual(str(cached), self.cache_and_jdk(home, self.directory("root"))[1])
+
+    def cache_and_jdk(self, home: pathlib.Path, passwd_home: pathlib.Path) -> list[str]:
+        result = self.call(sys.executable, "-B", "-c", PRINT_CACHE, passwd_home, cwd=ROOT / "tools", HOME=home, JAVA_HOME=None,
+                           PATH="")
+        return self.assert_exit_code(0, result).splitlines()
+
+    def use_java(self, script: str) -> None:
+        home = self.script("jdk/bin/java", script).parent.parent
+        self.script("jdk/bin/javac", "")
+        (home / "release").write_text('JAVA_VERSION="25"\n')
+        self.variables["JAVA_HOME"] = str(home)
+        (self.archive.parent / "runtime").unlink()
+        (self.archive.parent / "runtime").symlink_to(home)
+
+    def use_maven(self, script: str) -> None:
+        maven = self.script("bin/mvn", f'[ "$2" = --version ] && exec echo Apache Maven 3.8.7\n{script}')
+        self.variables["PATH"] = f"{maven.parent}:{self.variables['PATH']}"
+
+    def assert_failed(self, result: subprocess.CompletedProcess[str]) -> str:
+        self.assertEqual("", result.stdout)
+        return self.assert_exit_code(3, result)
