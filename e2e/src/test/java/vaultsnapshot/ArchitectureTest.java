@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.lambda.AuditHandler;
 import vaultsnapshot.lambda.SnapshotHandler;
 import vaultsnapshot.recovery.trust.CheckedSnapshot;
@@ -192,6 +193,23 @@ final class ArchitectureTest {
             "ConnectionHelp",
             // It needs a dozen private parts of GzipContent and CompressedBytes.
             "OuterGzip");
+  }
+
+  /** Each request to Vault has a {@link VaultOperation}, which determines its HTTP method. */
+  @Test
+  void functionWritesNothingToVaultButItsToken() {
+    Set<String> reads =
+        Set.of("HEALTH", "SEAL_STATUS", "LEADER", "FORWARDING", "WEB_PAGE", "SNAPSHOT");
+    Set<String> ownToken =
+        Set.of("LOGIN", "RENEW", "REVOKE", "LOOK_UP_TOKEN", "LOOK_UP_WRAPPING", "CAPABILITIES");
+
+    assertThat(CLASSES.get(VaultOperation.class).getFieldAccessesToSelf())
+        .filteredOn(use -> Set.of("core", "lambda").contains(folder(layer(use.getOriginOwner()))))
+        .filteredOn(use -> !use.getOriginOwner().isEquivalentTo(VaultOperation.class))
+        .filteredOn(use -> !reads.contains(use.getName()) && !ownToken.contains(use.getName()))
+        .extracting(use -> use.getOriginOwner().getSimpleName() + " " + use.getName())
+        // It only explains why the CLI's request failed.
+        .containsExactly("VaultErrorHints JOIN");
   }
 
   /** The layers alone would allow a cycle through a subpackage. */
