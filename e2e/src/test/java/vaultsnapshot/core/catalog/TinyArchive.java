@@ -10,7 +10,7 @@ import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.backup.TestReceipts;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
-/** The one archive that stands for every snapshot of a {@code SimulatedStack}. */
+/** The one archive that stands for every snapshot of a {@link SimulatedStack}. */
 final class TinyArchive {
   private static final byte[] BYTES = SyntheticSnapshot.small(100);
   private static final VerifiedSnapshot CONTENT = verify();
