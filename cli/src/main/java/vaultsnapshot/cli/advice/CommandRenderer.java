@@ -88,6 +88,19 @@ public record CommandRenderer(
         spareKey);
   }
 
+  /** Returns a renderer for the running command's own words, which already have its options. */
+  static CommandRenderer withoutOptions(CommandContext context) {
+    return new CommandRenderer(
+        CommandContext.program(),
+        context.namespace(),
+        of(context).addresses(),
+        /* namesTarget= */ false,
+        "",
+        "",
+        ParallelCalls.DEFAULT_THREADS,
+        Optional.empty());
+  }
+
   /** Returns a renderer that carries over nothing from the running command. */
   public static CommandRenderer plain() {
     return plain("");
@@ -201,7 +214,8 @@ public record CommandRenderer(
    */
   private String variablesFor(List<String> arguments) {
     boolean needsTarget =
-        namesTarget || arguments.contains("--confirm") || arguments.contains("--yes");
+        namesTarget
+            || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
     Map<String, String> variables = new TreeMap<>(needsTarget ? addresses : Map.of());
     if (inheritedBy(arguments.getFirst()).contains(Inherited.NAMESPACE)
         && (needsTarget || !namespace.isEmpty())) {

@@ -17,7 +17,8 @@ public final class CommandWords {
    * Matches a first character that the argument parser would misread: a dash starts an option, an
    * at sign names a file of arguments, and leading whitespace is stripped.
    */
-  private static final Pattern MISREAD_START = Pattern.compile("[-@\\p{javaWhitespace}]");
+  private static final Pattern MISREAD_START =
+      Pattern.compile("[@\\p{Pd}\\u2212\\p{javaWhitespace}]");
 
   private final String namespace;
   private final List<String> words = new ArrayList<>();

@@ -1,4 +1,7 @@
-/** Prints the commands that the CLI suggests, so that they work when pasted. */
+/**
+ * Prints the commands that the CLI suggests, so that they work when pasted. {@code TypedLine}
+ * derives them from a mistyped one.
+ */
 @NullMarked
 package vaultsnapshot.cli.advice;
 

@@ -12,6 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import vaultsnapshot.cli.selection.TimeConverter;
 
 /**
  * Says which command-line argument is wrong, and what was probably meant. Any argument could be a
@@ -225,7 +226,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         return name + " must be a URL, such as https://vault-1.example.com:8200.";
       }
     }
-    return value.isEmpty()
+    return value.isEmpty() || TimeConverter.isBareTime(value)
         ? message
         : message.replaceAll("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)", "...");
   }

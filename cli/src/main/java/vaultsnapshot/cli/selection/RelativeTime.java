@@ -1,6 +1,11 @@
 package vaultsnapshot.cli.selection;
 
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 
@@ -30,5 +35,25 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
     return TimeConverter.isRelative(argument) && SnapshotFile.find(argument).isEmpty()
         ? new TimeConverter(clock).convert(argument).toString()
         : argument;
+  }
+
+  /**
+   * Returns the bare time without a zone, such as 09:30, from which an argument was converted.
+   *
+   * @param typed the command-line arguments
+   */
+  static Optional<String> findBareTime(String converted, List<String> typed) {
+    Optional<Instant> time = TimeConverter.timeOfDay(converted);
+    if (time.isEmpty() || typed.contains(converted)) {
+      return Optional.empty();
+    }
+    String day = LocalDate.ofInstant(time.get(), ZoneOffset.UTC).toString();
+    return typed.stream()
+        .map(word -> word.replaceFirst("^--[a-z-]+=", ""))
+        .filter(word ->
+            TimeConverter.isBareTime(word)
+                && TimeConverter.lacksZone(TimeConverter.onDay(day, word)))
+        .filter(word -> TimeConverter.timeOfDay(TimeConverter.onDay(day, word)).equals(time))
+        .findFirst();
   }
 }

@@ -68,7 +68,11 @@ public final class SnapshotSelector {
   private static void showLocalTime(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
-    if (TimeConverter.lacksZone(argument)) {
+    Optional<String> typed =
+        TimeConverter.lacksZone(argument)
+            ? Optional.of(argument)
+            : RelativeTime.findBareTime(argument, context.history().arguments());
+    if (typed.isPresent()) {
       selected
           .takenAt()
           .map(time -> time.atZone(context.zone()))
@@ -77,7 +81,7 @@ public final class SnapshotSelector {
               context.note(
                   ("%s is interpreted as UTC. The selected snapshot is from %s, which is %s"
                           + " in your local time.")
-                      .formatted(argument, local.toInstant(), local.toOffsetDateTime())));
+                      .formatted(typed.get(), local.toInstant(), local.toOffsetDateTime())));
     }
   }
 

@@ -72,12 +72,34 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   static boolean isRelative(String text) {
-    return AGO.matcher(text).matches() || TODAY.matcher(text).matches();
+    return AGO.matcher(text).matches() || isBareTime(text);
+  }
+
+  /** Returns whether a text is a time without a date, such as {@code 09:30}. */
+  public static boolean isBareTime(String text) {
+    return TODAY.matcher(text).matches();
+  }
+
+  /** Returns whether a text is a date without a time. */
+  static boolean isDate(String text) {
+    return text.length() == DATE_LENGTH && endOf(text).isPresent();
+  }
+
+  /** Puts a date before a bare time, and pads an hour of one digit. */
+  static String onDay(String date, String time) {
+    return date + (time.indexOf(':') == 1 ? "T0" : "T") + time;
+  }
+
+  /** Parses a valid date with a time, and keeps its offset. */
+  static OffsetDateTime withTypedOffset(String text) {
+    return lacksZone(text)
+        ? absolute(text).atOffset(ZoneOffset.UTC)
+        : OffsetDateTime.parse(toIso(text), DateTimeFormatter.ISO_DATE_TIME);
   }
 
   @Override
   public Instant convert(String text) {
-    if (TODAY.matcher(text).matches()) {
+    if (isBareTime(text)) {
       return today(text);
     }
     Optional<Duration> age = age(text);
@@ -110,7 +132,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    */
   private Instant today(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
-    Instant time = absolute(now.toLocalDate() + (text.charAt(1) == ':' ? "T0" : "T") + text);
+    Instant time = absolute(onDay(now.toLocalDate().toString(), text));
     if (time.isAfter(now.toInstant())) {
       throw new TypeConversionException(
           "%s is in the future: a time without a date means today in UTC, and it is %s now. Add the date, and the offset for a local time."

@@ -74,7 +74,7 @@ public final class TestCommandLine {
     return cli;
   }
 
-  TestCommandLine at(InstantSource time) {
+  public TestCommandLine at(InstantSource time) {
     clock = time;
     return this;
   }

@@ -1,0 +1,95 @@
+package vaultsnapshot.cli.help;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.terminal.CommandContext;
+
+/** Finds the mistyped options that picocli would silently read as something else. */
+public record MisreadOptions(TypedLine line, CommandContext context) {
+  /**
+   * Matches an option that starts with a space or a typographic dash, which picocli takes for a
+   * positional argument. Word processors turn {@code --} into an en dash, and joining two lines of
+   * a script can leave an escaped space.
+   */
+  private static final Pattern DISGUISED_OPTION =
+      Pattern.compile(
+          "(?!-)[\\s\\p{Z}\\p{Cf}]*[\\p{Pd}\\u2212]+(?<name>[A-Za-z-]*)(?<value>[=\\s\\p{Z}].*)?",
+          Pattern.DOTALL);
+
+  /** Picocli reads {@code -history} as {@code -h}, and ignores the other letters. */
+  private static final Pattern LETTERS_AFTER_HELP =
+      Pattern.compile("(?!-help$)-(?<name>[hV][^=]+)(?<value>=.*)?", Pattern.DOTALL);
+
+  /** Picocli reads an empty value, such as that of an unset variable, as false. */
+  private static final String EMPTY_DRY_RUN = "--dry-run=";
+
+  /** Returns the message that refuses the line, if it has such an option. */
+  public Optional<String> find() {
+    for (int index : line.positionals()) {
+      if (index < line.endOfOptions() && isDisguised(line.word(index))) {
+        return Optional.of(describeDisguised(index));
+      }
+    }
+    for (int index = 0; index < line.endOfOptions(); index++) {
+      if (line.word(index).equals(EMPTY_DRY_RUN) && line.belongsTo(index, "--dry-run")) {
+        return Optional.of(
+            "'--dry-run=' has an empty value, perhaps from an unset variable. Specify true or false."
+                + line.asDryRun().suggest("For a dry run, run:", context));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isDisguised(String word) {
+    return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.find(word).isEmpty();
+  }
+
+  private String describeDisguised(int index) {
+    String start =
+        line.word(index).matches("(?s)[\\p{Pd}\\u2212].*") ? "a typographic dash" : "a space";
+    return "%s starts with %s, so it isn't an option. Type it again with plain hyphens."
+            .formatted(line.quote(index), start)
+        + suggestOption(index, DISGUISED_OPTION).orElse("");
+  }
+
+  /**
+   * Returns the message that refuses a line which only seems to ask for the help or the version,
+   * such as {@code verify -history DIRECTORY}.
+   */
+  public Optional<String> findAccidentalHelp() {
+    for (int index : line.positionals()) {
+      Matcher word = LETTERS_AFTER_HELP.matcher(line.word(index));
+      if (index < line.endOfOptions() && word.matches()) {
+        // Other letters aren't shown, because they can be a value, as in -hSECRET.
+        String name = "-" + word.group("name");
+        return suggestOption(index, LETTERS_AFTER_HELP)
+            .map(suggestion ->
+                "Unknown option '%s'. It needs two hyphens.%s".formatted(name, suggestion))
+            .or(() ->
+                Optional.of(
+                    "Unknown option: %s can't be followed by more letters."
+                        .formatted(name.substring(0, 2))));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Suggests the line with the option that a word spells, if the command has that option. */
+  private Optional<String> suggestOption(int index, Pattern form) {
+    Matcher word = form.matcher(line.word(index));
+    if (!word.matches()) {
+      return Optional.empty();
+    }
+    String name = word.group("name");
+    String value =
+        Optional.ofNullable(word.group("value")).filter(text -> text.startsWith("=")).orElse("");
+    boolean isWhole = word.group("value") == null || !value.isEmpty();
+    String option = (name.length() == 1 ? "-" : "--") + name;
+    return line.option(option)
+        .filter(_ -> isWhole)
+        .map(_ -> line.replace(index, index, option + value).suggestAsMeant(context));
+  }
+}

@@ -1,0 +1,90 @@
+package vaultsnapshot.cli.selection;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import picocli.CommandLine.TypeConversionException;
+import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Reads the argument TO of {@code undo} and {@code diff}. A bare time such as 09:45 means today in
+ * UTC, but after a FROM with a date, people often mean that date. {@code undo} would then revert
+ * the work of all days in between.
+ */
+public record EndTime(TypedLine line, CommandContext context) {
+  /** The longest period that plainly ends today, as from yesterday at 23:50 to 08:00. */
+  private static final Duration OVERNIGHT = Duration.ofHours(24);
+
+  /**
+   * Returns TO with an age or a bare time replaced, as {@link RelativeTime} does.
+   *
+   * @throws InvalidInputException if TO is a bare time whose day is unclear, or in the future
+   */
+  public Optional<String> resolve(Optional<String> argument) throws InvalidInputException {
+    if (argument.isEmpty()) {
+      return argument;
+    }
+    int toIndex = line.positionals().get(1);
+    String from = line.word(line.positionals().getFirst());
+    String to = line.word(toIndex);
+    if (isDated(from) && TimeConverter.isBareTime(to) && SnapshotFile.find(to).isEmpty()) {
+      requireClearDay(from, toIndex);
+    }
+    try {
+      return Optional.of(new RelativeTime(context.clock()).convert(to));
+    } catch (TypeConversionException invalid) {
+      throw new InvalidInputException(
+          "Invalid value for TO: "
+              + Failures.message(invalid)
+              + line.remove(toIndex)
+                  .suggest("To include all changes until now, omit TO:", context));
+    }
+  }
+
+  private static boolean isDated(String argument) {
+    return TimeConverter.endOf(argument).isPresent() && SnapshotFile.find(argument).isEmpty();
+  }
+
+  private void requireClearDay(String from, int toIndex) throws InvalidInputException {
+    String to = line.word(toIndex);
+    String today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC).toString();
+    Optional<Instant> end = TimeConverter.timeOfDay(TimeConverter.onDay(today, to));
+    if (end.isEmpty()) {
+      return; // The conversion refuses a time such as 25:00.
+    }
+    String problem =
+        "%s is read as TO, and without a date it means today in UTC".formatted(line.quote(toIndex));
+    if (TimeConverter.isDate(from)) {
+      int fromIndex = line.positionals().getFirst();
+      throw line.replace(fromIndex, fromIndex, TimeConverter.onDay(from, to))
+          .remove(toIndex)
+          .suggestAfter(
+              problem + ". If it is FROM's time, type both as one word. Otherwise, add TO's date.",
+              context);
+    }
+    OffsetDateTime start = TimeConverter.withTypedOffset(from);
+    boolean isUtc = start.getOffset().equals(ZoneOffset.UTC);
+    if (isUtc && !end.get().isAfter(start.toInstant().plus(OVERNIGHT))) {
+      return;
+    }
+    String reason =
+        isUtc ? ", which is over 24 hours after FROM." : ", but FROM has another offset.";
+    LocalTime time = LocalTime.ofInstant(end.get(), ZoneOffset.UTC);
+    // A time that names UTC itself doesn't take FROM's offset.
+    OffsetDateTime base = to.matches(".*\\d") ? start : start.withOffsetSameInstant(ZoneOffset.UTC);
+    throw line.replace(toIndex, toIndex, firstAfter(base, time).toString())
+        .suggestAfter(problem + reason + " Add its date.", context);
+  }
+
+  private static OffsetDateTime firstAfter(OffsetDateTime start, LocalTime time) {
+    OffsetDateTime sameDay = start.with(time);
+    return sameDay.isAfter(start) ? sameDay : sameDay.plusDays(1);
+  }
+}
