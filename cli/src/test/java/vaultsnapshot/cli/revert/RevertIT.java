@@ -205,7 +205,9 @@ final class RevertIT {
                 .output())
         .doesNotContain("Backup");
     assertThat(directories())
-        .allSatisfy(run -> assertThat(run.toFile().list()).containsExactly("revert.txt"));
+        .allSatisfy(run ->
+            assertThat(run.toFile().list())
+                .containsExactlyInAnyOrder("planned.json", "revert.txt"));
   }
 
   @Test
