@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
@@ -15,6 +17,10 @@ import vaultsnapshot.support.simulation.Thing.Kind;
  * Judges a run of {@code recover} by three views of the cluster. Each has the things by their IDs.
  */
 public final class RecoverJudge {
+  /** The categories in which a plan reports an item that it should have recovered. */
+  private static final List<Category> PROBLEMS =
+      List.of(Category.CONFLICT, Category.FAILED, Category.NEEDS_REPAIR);
+
   private final Map<String, Thing> from;
   private final Map<String, Thing> now;
   private final Map<String, Thing> after;
@@ -70,11 +76,33 @@ public final class RecoverJudge {
       }
     }
     for (Thing old : from.values()) {
-      if (exitCode == 0 && isChosen(old) && !isBack(old, plan)) {
-        faults.add("exit code 0, but it isn't back: " + describe(old));
+      if (isChosen(old) && !isBack(old, plan) && (exitCode == 0 || !explainsAbsence(plan, old))) {
+        faults.add("isn't back, and the plan doesn't say why: " + describe(old));
       }
     }
     return faults;
+  }
+
+  /**
+   * Returns whether the plan has a blocker, which stops every write, or reports a problem with the
+   * item, its mount or something else that it needs.
+   */
+  private boolean explainsAbsence(JsonPlan plan, Thing old) {
+    if (!plan.skipped(Category.BLOCKER).isEmpty()) {
+      return true;
+    }
+    Set<String> reported =
+        PROBLEMS.stream().flatMap(kind -> plan.skipped(kind).stream()).collect(Collectors.toSet());
+    return Stream.concat(Stream.of(old.id()), old.needs().stream())
+        .flatMap(this::pathsOf)
+        .anyMatch(reported::contains);
+  }
+
+  /** Returns each path that a thing has had. */
+  private Stream<String> pathsOf(String id) {
+    return Stream.of(from, now, after)
+        .filter(view -> view.containsKey(id))
+        .map(view -> view.get(id).path());
   }
 
   private boolean mayChange(Thing present) {
