@@ -21,6 +21,7 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
   private static final Duration MAX_DELAY = Duration.ofHours(6);
 
   public enum State {
+    /** S3 has replicated the snapshot that was checked. */
     OK,
     /** No snapshot has been copied yet, and none is late. */
     WAITING,
@@ -31,6 +32,7 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
      * the replica bucket is unavailable.
      */
     STUCK,
+    /** S3 has given up replicating a snapshot. */
     FAILED
   }
 

@@ -70,12 +70,19 @@ public record PlanReport(
 
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
   public enum Backup {
+    /** The run will take a backup before its first write. */
     TAKEN,
+    /** The user passed {@code --no-backup}. */
     SKIPPED,
+    /** The user passed {@code --no-backup}, but the pause always takes one. */
     ONLY_OF_PAUSE,
+    /** The token may not take a snapshot. */
     DENIED,
+    /** The token has a use limit. */
     LIMITED_TOKEN,
+    /** The token couldn't be looked up. */
     UNKNOWN_TOKEN,
+    /** The active node can't be reached from this machine. */
     NO_ACTIVE_NODE
   }
 

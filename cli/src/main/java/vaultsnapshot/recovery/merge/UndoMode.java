@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 /**
- * Whether an undo reverts an incident, or a run of {@code recover} or {@code undo}.
+ * Whether an undo reverts an incident, or a <i>run</i>: an earlier {@code recover} or {@code undo}.
  *
  * <p>A run's paths are known exactly. Its revert therefore also compares what {@code diff} hides as
  * routine, and doesn't take an unchanged path for a typo. Its command was printed before any later
@@ -9,9 +9,14 @@ package vaultsnapshot.recovery.merge;
  * since.
  */
 public enum UndoMode {
+  /** Reverts the changes between two snapshots, whoever made them. */
   INCIDENT,
+  /** Reverts a run, between the snapshots from before and after its writes. */
   RUN,
-  /** Without the snapshot after the run, its credentials can't be told from later ones. */
+  /**
+   * Reverts a run that has no snapshot from after its writes, so its credentials can't be told from
+   * later ones.
+   */
   RUN_UNTIL_NOW;
 
   public static UndoMode of(boolean isRun, boolean endsNow) {

@@ -391,5 +391,6 @@ public final class PausedRestore {
     return state;
   }
 
+  /** Aborts the upload, because the cluster was active during the pause. */
   private static final class NotQuietException extends IOException {}
 }

@@ -4,7 +4,8 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 
 /**
  * Why the three-way merge doesn't revert a change that the incident made. A reason's details become
- * the paths or the values of its note in the plan.
+ * the paths or the values of its note in the plan. "A run" is an earlier {@code recover} or {@code
+ * undo} that is being reverted: see {@code UndoMode}.
  */
 public enum MergeSkipReason implements Note.Code {
   /**
@@ -16,6 +17,7 @@ public enum MergeSkipReason implements Note.Code {
    * did, and mixing them with the old values could be unsafe. The details are those other fields.
    */
   EDITED_BESIDE(Kind.CONFLICT),
+  /** The item was deleted after the incident. */
   DELETED_LATER(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
@@ -95,12 +97,17 @@ public enum MergeSkipReason implements Note.Code {
    */
   UNKNOWN_RECORD(Kind.CONFLICT),
 
+  /**
+   * The item is an audit device. It is never recovered, because a broken one can block all
+   * requests.
+   */
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
   /**
    * The item is a deleted namespace, or was in one. If the item is the namespace itself, the detail
    * is its path.
    */
   NAMESPACE_DELETED(Kind.IMPOSSIBLE),
+  /** A namespace's settings changed, which the user must revert manually. */
   NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
   /** The item is a namespace that is now locked. The detail is its path. */
   NAMESPACE_LOCKED(Kind.IMPOSSIBLE),
@@ -116,9 +123,11 @@ public enum MergeSkipReason implements Note.Code {
    * taken, so the mount's data may be incomplete.
    */
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
+  /** The engine was upgraded from KV v1 to v2, which Vault can't revert. */
   KV_UPGRADED(Kind.IMPOSSIBLE),
   /** A snapshot has a record of the item that can't be decrypted. */
   DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
+  /** The running cluster has a record of the item that can't be decrypted. */
   DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
   /** The item is a CA that was revoked, and revocations are never reverted. */
   REVOKED(Kind.IMPOSSIBLE),

@@ -3,14 +3,18 @@ package vaultsnapshot.recovery.plan;
 import java.util.List;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** A caveat about a mount, or about a whole plan or result. */
+/** The codes of the notes that are caveats about a mount, or about a whole plan or result. */
 public enum Notice implements Note.Code {
+  /** The snapshots of an undo span a longer period than the user asked for. */
   WIDER_THAN_REQUESTED,
-  /** The undo reverts an earlier run, because that run wrote its whole {@code --paths} file. */
+  /**
+   * The undo reverts an earlier {@code recover} or {@code undo}, which wrote every line of the
+   * {@code --paths} file.
+   */
   REVERTS_RUN,
   /**
-   * The revert of a run changes entities, groups, policies, or the policies of a user or role, but
-   * keeps such items that the run created. The note's paths are those that it keeps.
+   * The undo of an earlier run changes entities, groups, policies, or the policies of a user or
+   * role, but keeps such items that the run created. The note's paths are those that it keeps.
    */
   CREATED_ACCESS_MAY_WIDEN,
   /**
@@ -37,13 +41,19 @@ public enum Notice implements Note.Code {
    * snapshot.
    */
   ITEMS_LEFT_BEHIND,
+  /**
+   * The plan overwrites items without {@code --overwrite}, because the user typed their exact
+   * paths.
+   */
   OVERWRITE_ASSUMED,
   /**
    * The plan takes a KV version from Vault's own history, chosen by its date without decrypting the
    * snapshot. The note's values are the version number and the time when it was written.
    */
   VERSION_CHOSEN_BY_DATE,
+  /** The entities, groups and CAs that the plan recreates get new IDs. */
   NEW_IDS,
+  /** Follows {@link #NEW_IDS} if {@code --exact} would keep the original IDs. */
   EXACT_KEEPS_IDS,
   /**
    * The plan enables a missing secrets engine. The note's path is the mount, and its value is the
@@ -94,6 +104,7 @@ public enum Notice implements Note.Code {
    * credentials, the note's values are their types. Otherwise it has no values.
    */
   WHOLE_MOUNTS,
+  /** A recovered database engine has the snapshot's root passwords, which may be outdated. */
   DATABASE_PASSWORDS,
   /**
    * The {@code undo} command has kept items that were added since the snapshot from before the
@@ -141,7 +152,9 @@ public enum Notice implements Note.Code {
    * writes.
    */
   ACCESS_CHANGES_BLOCKED,
+  /** The pause may have overwritten writes that Vault accepted meanwhile. */
   LOST_WRITES,
+  /** After the pause, clients may still be blocked, or get outdated data. */
   CLUSTER_NEEDS_ATTENTION;
 
   /** Marks a loss that {@code --whole} can't avoid, because the original namespace is gone. */

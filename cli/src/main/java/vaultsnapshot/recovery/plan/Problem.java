@@ -1,15 +1,17 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * Why an item can't be written, or won't work afterwards. Reasons that come from the three-way
- * merge are in {@link MergeSkipReason}.
+ * The codes of the notes on why an item can't be written, or won't work afterwards. Reasons that
+ * come from the three-way merge are in {@link MergeSkipReason}.
  */
 public enum Problem implements Note.Code {
   /**
    * An error occurred, in Vault or while reading a snapshot. The note's value is the error message.
    */
   ERROR,
+  /** The snapshot has nothing at the requested path. */
   NOT_IN_SNAPSHOT,
+  /** Tells the user how to type a path that wasn't found. */
   PATH_SYNTAX,
   /**
    * Suggests alternatives for a path that the snapshot lacks. The note's paths are the most similar
@@ -26,7 +28,9 @@ public enum Problem implements Note.Code {
    * is the whole item.
    */
   PART_OF_ITEM,
+  /** The requested path is empty in the snapshot. */
   EMPTY_IN_SNAPSHOT,
+  /** Only {@code restore} can bring back tokens and their cubbyholes. */
   TOKENS_NEED_RESTORE,
   /**
    * All KV secrets under the requested path are soft-deleted in the snapshot. The note's value is
@@ -38,14 +42,18 @@ public enum Problem implements Note.Code {
    * be recovered after recreating it.
    */
   IS_NAMESPACE,
+  /** The path's namespace doesn't exist, or the token can't use it. */
   NAMESPACE_UNAVAILABLE,
+  /** The storage record belongs to no mount, so only {@code restore} can bring it back. */
   OUTSIDE_MOUNTS,
+  /** Nothing under the path can be recovered by itself, only with its whole mount. */
   NO_SINGLE_ITEMS,
   /**
    * An SSH engine's {@code config/ca} can't be selected by that path, because OpenBao stores the CA
    * as an issuer. The note's path is the SSH mount.
    */
   SSH_CA_IS_ISSUER,
+  /** The write would replace a current value, and {@code --overwrite} wasn't given. */
   NEEDS_OVERWRITE,
   /**
    * Vault still has the wanted version of a KV secret, so the snapshot may not be needed. The
@@ -57,6 +65,9 @@ public enum Problem implements Note.Code {
   FIELDS_NOT_IN_SNAPSHOT,
   /** The cluster's KV version lacks chosen fields. The note's values are their names. */
   FIELDS_NOT_IN_VERSION,
+  /**
+   * Single fields can't be written, because the KV secret's current value is deleted or unreadable.
+   */
   NO_CURRENT_VALUE,
   /** The chosen KV version is soft-deleted. The note's value is its number. */
   LIVE_VERSION_DELETED,
@@ -72,6 +83,7 @@ public enum Problem implements Note.Code {
    * the same path has other internal keys. The note's path is the mount.
    */
   MOUNT_REPLACED,
+  /** The item's mount has moved to another namespace since the snapshot. */
   MOUNT_IN_OTHER_NAMESPACE,
   /**
    * The mount can't move back, because another mount has taken its original path. The note's path
@@ -93,13 +105,16 @@ public enum Problem implements Note.Code {
    * plugin.
    */
   PLUGIN_MISSING,
+  /** The token can't list the cluster's plugins. */
   PLUGINS_UNREADABLE,
+  /** The snapshot was taken during a pause, so it lacks the real rate limit quotas. */
   QUOTA_FROM_PAUSE,
   /**
    * The quota can't be recovered, because its mount is no longer at the path in the quota's storage
    * record. The note's path is that outdated mount path.
    */
   QUOTA_MOUNT_MOVED,
+  /** The item is a workflow, and the cluster doesn't run OpenBao. */
   NEEDS_OPENBAO,
   /**
    * Vault's API can't unset a field, so reverting it needs {@code --exact}. The note's value is the
@@ -118,23 +133,29 @@ public enum Problem implements Note.Code {
    * with the item's current password or key. The note's values are their names.
    */
   ACCOUNT_KEPT,
+  /** The AppRole's original role ID now belongs to another role. */
   ROLE_ID_TAKEN,
   /**
    * Another LDAP library or static role now manages one of this library's service accounts. The
    * note's path is that library or role.
    */
   LIBRARY_ACCOUNT_TAKEN,
+  /** Another item now has this item's original name. */
   NAME_IN_USE,
+  /** Another CA now has this issuer's name. */
   ISSUER_NAME_IN_USE,
   /** The item uses a PKI issuer that the cluster no longer has. The note's path is the issuer. */
   ISSUER_MISSING,
+  /** The CA was revoked after the snapshot, and revocations are never reverted. */
   ISSUER_REVOKED,
   /**
    * The CA's parent has revoked it since the snapshot. The note's path is the PKI engine of the
    * parent CA.
    */
   REVOKED_BY_PARENT,
+  /** The entity or group was deleted, and a different one now has its name. */
   IDENTITY_RECREATED,
+  /** The alias belongs to an entity that no longer exists. */
   ENTITY_MISSING,
   /**
    * An identity alias can't be recovered, because it would conflict with another alias. The note's
@@ -202,16 +223,24 @@ public enum Problem implements Note.Code {
    * must still follow. The note's paths are those that this write changes.
    */
   TOKEN_LOCKED_OUT,
+  /** Moving the auth method may revoke the operator's token, whose parent is unknown. */
   TOKEN_PARENT_UNKNOWN,
+  /**
+   * Advises a root or orphan token, after the notes on how the operator's token would lose access.
+   */
   NEEDS_OTHER_TOKEN,
+  /** The item still differs from the snapshot after its write. */
   STILL_DIFFERS,
   /**
    * The change wasn't written, because it is only safe after another write, which failed. The
    * note's path is that of the failed write.
    */
   BLOCKED,
+  /** The item's write failed, and the run didn't change the item. */
   UNTOUCHED,
+  /** The run changed the item, but didn't finish it. */
   PARTLY_WRITTEN,
+  /** The item may or may not have been written. */
   STATE_UNKNOWN,
   /** A write got no response from Vault, and may be applied after the run has read the item. */
   MAY_STILL_ARRIVE,
@@ -227,10 +256,15 @@ public enum Problem implements Note.Code {
    * the secret's undelete endpoint, and its values are the version numbers.
    */
   UNDELETE_MANUALLY,
+  /** A second run may skip this item unless it has {@code --overwrite}. */
   RETRY_WITH_OVERWRITE,
+  /** The item no longer matches the saved plan. */
   CHANGED_SINCE_SAVED,
+  /** The item now needs to be recovered too, but the saved plan doesn't list it. */
   NOT_IN_SAVED_PLAN,
+  /** The item's write now depends on a change that the saved plan doesn't list. */
   NEEDS_UNLISTED_CHANGE,
+  /** The item's write now needs a pause, but didn't when the plan was saved. */
   NEEDS_NEW_PAUSE;
 
   /** Marks a key that no pause can replace, because its mount isn't the snapshot's. */

@@ -1,11 +1,12 @@
 package vaultsnapshot.recovery.plan;
 
-/** What a write does beyond changing fields. */
+/** The codes of the notes on what a write does beyond changing fields. */
 public enum SideEffect implements Note.Code {
   /**
    * The item was deleted and recreated after the snapshot, so the current item isn't the original.
    */
   RECREATED,
+  /** The write replaces a value of which Vault keeps no copy. */
   LOSES_VALUE,
   /**
    * The KV secret's current version stays in its history. The note's value is that version's
@@ -34,6 +35,10 @@ public enum SideEffect implements Note.Code {
    * names of their fields.
    */
   MAY_ROUND_NUMBERS,
+  /**
+   * The write lowers {@code max_versions}, so writing a value permanently deletes the oldest KV
+   * versions.
+   */
   DESTROYS_VERSIONS,
   /**
    * The new KV version exceeds {@code max_versions}, so Vault permanently deletes the oldest
@@ -49,12 +54,14 @@ public enum SideEffect implements Note.Code {
    * delete_version_after} that applies.
    */
   DELETED_AFTER,
+  /** A new KV version is written, because the current one is scheduled for deletion. */
   REPLACES_EXPIRING_VERSION,
   /**
    * The recovered value becomes version 1 of the KV secret. The note's value is its version number
    * in the snapshot.
    */
   RENUMBERED,
+  /** Only the KV secret's metadata is recovered, because it has no version in the snapshot. */
   METADATA_ONLY,
   /**
    * Only the KV secret's value is written. The secret already has the wanted metadata but no
@@ -79,15 +86,23 @@ public enum SideEffect implements Note.Code {
   SHARED_PATH,
   /** The recreated policy has an expiration time. The note's value is that time. */
   EXPIRES_AT,
+  /** The recovered workflow can be run without a token. */
   UNAUTHENTICATED,
+  /** The write resets the settings to their defaults. */
   RESETS_TO_DEFAULTS,
+  /** The write replaces Vault's default settings with the snapshot's. */
   REPLACES_DEFAULTS,
+  /**
+   * The storage record is of an unknown type, so it could be a spent credential that becomes valid
+   * again.
+   */
   UNRECOGNIZED_RECORD,
   /**
    * The AppRole is recovered with its secret IDs, which become valid again. The note's value is
    * their number.
    */
   WITH_SECRET_IDS,
+  /** The item is recovered with its credentials from the snapshot. */
   WITH_CREDENTIALS,
   /**
    * The write replaces the item's current credentials with those from the snapshot. The note's
@@ -101,6 +116,7 @@ public enum SideEffect implements Note.Code {
   REFILLS_CREDENTIALS,
   /** The write invalidates current secret IDs of an AppRole. The note's value is their number. */
   INVALIDATES_SECRET_IDS,
+  /** The write permanently deletes the current key. */
   DESTROYS_KEY,
   /** The OIDC key that replaces the current one is overdue, so Vault rotates it within a minute. */
   OVERDUE_KEY,
@@ -109,11 +125,17 @@ public enum SideEffect implements Note.Code {
    * is its new path.
    */
   RENAMES_KEY,
+  /** The write adds the key versions that only the snapshot has. */
   ADDS_KEY_VERSIONS,
+  /** The write imports a PKI key, unless Vault already has it. */
   IMPORTS_KEY,
+  /** The snapshot's default issuer becomes the default again. */
   SETS_DEFAULT_ISSUER,
+  /** The item is recovered with its original ID. */
   ORIGINAL_ID,
+  /** The item gets a new ID. */
   NEW_ID,
+  /** The entity is recreated as disabled, as it was in the snapshot. */
   RECREATED_DISABLED,
   /**
    * The entity gets its alias back from a duplicate entity that Vault created at a login. The
@@ -125,7 +147,9 @@ public enum SideEffect implements Note.Code {
    * duplicate's name.
    */
   DELETES_LOGIN_ENTITY,
+  /** The write deletes the current entity with this name, whose tokens stop working. */
   DELETES_ENTITY,
+  /** The write deletes the current group with this name, whose members lose its policies. */
   DELETES_GROUP,
   /** The replaced entity or group has policies that the original lacks, which are the values. */
   LOSES_POLICIES,
@@ -149,6 +173,7 @@ public enum SideEffect implements Note.Code {
    * entities.
    */
   LOSES_ALIAS_MEMBERS,
+  /** The entity gets its earlier MFA secrets back. */
   REVERTS_MFA_SECRETS,
   /**
    * A membership is recovered for an entity or group that was matched only by name, because the
@@ -185,9 +210,13 @@ public enum SideEffect implements Note.Code {
   REVOKES_LEASES,
   /** The item's mount has moved since the snapshot. The note's path is the mount's current path. */
   IN_MOVED_MOUNT,
+  /** The quota limits the mount that it was created for again. */
   REATTACHES_QUOTA,
+  /** The static role's password is rotated. */
   ROTATES_PASSWORD,
+  /** The CA's missing CRL is rebuilt. */
   REBUILDS_CRL,
+  /** The LDAP library's service accounts are checked in, which rotates their passwords. */
   CHECKS_IN_ACCOUNTS;
 
   /** Marks a {@link #KEEPS_VERSION} whose version {@code max_versions} may remove after all. */

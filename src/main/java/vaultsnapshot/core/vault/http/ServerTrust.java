@@ -73,6 +73,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     return verifier.getAcceptedIssuers();
   }
 
+  /** The JVM's rejection of a server's certificate chain, with that chain. */
   private static final class Rejected extends CertificateException {
     private final transient List<X509Certificate> chain;
 
