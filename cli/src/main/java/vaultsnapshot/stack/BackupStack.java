@@ -179,7 +179,10 @@ public record BackupStack(
     return parameter("ClusterName");
   }
 
-  /** Metrics belong to an account and a Region, and their only dimension is the cluster's name. */
+  /**
+   * Returns whether another stack publishes the same metrics. Metrics belong to an account and a
+   * Region, and their only dimension is the cluster's name.
+   */
   public boolean sharesMetricsWith(BackupStack other) {
     return !id.equals(other.id)
         && !other.function().isEmpty()

@@ -95,6 +95,10 @@ public final class RetentionHistory {
         : pendingAt(folder.newestTime(), current.get());
   }
 
+  /**
+   * Returns the decreases to {@code to} whose delay isn't over at this time. It samples the setting
+   * once for each day of the delay.
+   */
   private List<RetentionDecrease> pendingAt(Instant time, RetentionDays to)
       throws IOException, InterruptedException {
     List<RetentionDecrease> pending = new ArrayList<>();
@@ -136,6 +140,10 @@ public final class RetentionHistory {
     return after;
   }
 
+  /**
+   * Returns whether a decrease has waited long enough, given the index of the first snapshot with
+   * the new setting.
+   */
   private boolean isDelayOver(int first, Instant time, RetentionDays to)
       throws IOException, InterruptedException {
     if (hasAge(first, DELAY_DAYS, time)) {

@@ -95,7 +95,10 @@ public final class SizeDrop {
     return newestFirst.stream().skip(MAX_SEARCHED).filter(each -> !each.manual()).findFirst();
   }
 
-  /** Returns nothing unless the schedule has run more recently than an hour before {@code own}. */
+  /**
+   * Returns the newest scheduled snapshot that is about an hour older than {@code own}. Returns
+   * nothing unless the schedule has run more recently than an hour before {@code own}.
+   */
   private Optional<SnapshotName> anHourBefore(SnapshotName own, SnapshotName previous)
       throws InterruptedException {
     Instant limit = own.scheduledAt().minus(ABOUT_AN_HOUR);

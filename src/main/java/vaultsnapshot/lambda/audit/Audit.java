@@ -222,8 +222,9 @@ public final class Audit {
   }
 
   /**
-   * The record counts too, because a snapshot that was due can take the place of a deleted weekly
-   * or monthly one before S3 expires it.
+   * Returns whether a snapshot is tagged to expire, and has expired according to this audit or the
+   * previous one. An expired snapshot can take the place of a deleted weekly or monthly one before
+   * S3 removes it.
    */
   private static boolean isExpiring(Candidate snapshot, DueSnapshots due)
       throws InterruptedException {

@@ -100,7 +100,8 @@ final class TagCheck {
   }
 
   /**
-   * Among those that one audit has read, the longest expired come first, as they may be overdue.
+   * Orders snapshots by when an audit last read their tags. Among those that one audit has read,
+   * the longest expired come first, as they may be overdue.
    */
   private Comparator<Stay> longestUnreadFirst() {
     return Comparator.comparing((Stay stay) -> entry(stay).tagReadAt().orElse(NEVER_READ))
@@ -162,8 +163,9 @@ final class TagCheck {
   }
 
   /**
-   * A kept receipt is a problem of its own snapshot. As part of the common problem, it would keep
-   * that one open, so that a later denial of all tagging wouldn't alert.
+   * Reports an overdue snapshot whose receipt is tagged as kept, and collects the others for {@link
+   * #reportUntagged}. In that shared problem, a kept receipt would keep it open, so that a later
+   * denial of all tagging wouldn't alert.
    */
   private void reportOverdue(Stay stay) throws IOException, InterruptedException {
     if (RetentionTag.KEPT.equals(catalog.bucket().tags(stay.name().receiptKey()).get(Tier.TAG))) {
@@ -180,7 +182,10 @@ final class TagCheck {
     }
   }
 
-  /** The keys aren't facts, because more snapshots become overdue every day while it lasts. */
+  /**
+   * Reports one problem for all overdue snapshots without a tag. Their keys aren't among the facts
+   * that identify it, because more snapshots become overdue every day while it lasts.
+   */
   private void reportUntagged() {
     if (!untagged.isEmpty()) {
       problems.add(

@@ -63,7 +63,8 @@ public final class PathList {
   /**
    * The paths in a file.
    *
-   * @param ofRun the paths that an earlier run listed for its own revert, which may match no change
+   * @param ofRun the paths that an earlier {@code recover} or {@code undo} wrote into the file, so
+   *     that it can be reverted. They aren't typos if they match no change
    * @param isAllOfRun whether the file has no other paths
    * @param addedLines the number of lines that were skipped because they start with +
    */

@@ -102,7 +102,9 @@ public final class PlanOptions {
     return out;
   }
 
-  /** Makes the output compact if a person reads it on a terminal, and answers every question. */
+  /**
+   * Makes the output compact, if a person reads it on a terminal and will be asked every question.
+   */
   public void choosePlacement(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {

@@ -141,7 +141,9 @@ final class RestoreTestRecord {
             passed ? "passed" : "failed");
   }
 
-  /** Sends the result to CloudWatch, and returns whether that succeeded. */
+  /**
+   * Sends the result to CloudWatch, except with {@code --history}. Returns false if sending failed.
+   */
   private boolean put(boolean passed) {
     if (metrics.isEmpty()) {
       context.note(

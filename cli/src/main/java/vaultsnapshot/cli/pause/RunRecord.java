@@ -66,6 +66,7 @@ public final class RunRecord implements AutoCloseable {
     report = Optional.of(plan);
   }
 
+  /** Ends a dry run, whose record has no result. */
   public void endDryRun() {
     result = Optional.empty();
   }

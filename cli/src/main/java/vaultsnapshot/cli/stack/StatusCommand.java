@@ -97,7 +97,10 @@ public final class StatusCommand implements Callable<Integer> {
     return healthy;
   }
 
-  /** With --cluster, the search may have taken the stack's name from samconfig.toml. */
+  /**
+   * Returns the stacks with which this one may share its metrics. With {@code --cluster}, the
+   * search may have found only the stack that samconfig.toml names.
+   */
   private List<BackupStack> neighbors(BackupStack stack, StackSearch search) {
     try {
       return context.cluster().option().isPresent()

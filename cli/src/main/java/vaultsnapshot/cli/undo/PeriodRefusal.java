@@ -100,8 +100,9 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
   }
 
   /**
-   * Completes a sentence with the command for a plan. Writes outside the typed times would get that
-   * command refused too, so it either excludes them or has no times.
+   * Returns a sentence with the command for a plan. That command would be refused too if it
+   * reverted writes outside the typed times. So it excludes those writes, or else selects the
+   * snapshots by their locations.
    */
   private String offer(String purpose, PreparedUndo plan, Optional<String> to) throws IOException {
     Optional<String> keeping = keeping(plan, to);

@@ -33,6 +33,8 @@ final class Outcomes {
   private final Map<FullPath, Note> failures = new HashMap<>();
   private final Map<FullPath, Problem> explanations = new HashMap<>();
   private final Map<FullPath, Remedy> remedies = new HashMap<>();
+
+  /** The paths at which a write is known to have had an effect. */
   private final Set<FullPath> touched = new HashSet<>();
 
   /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
@@ -55,12 +57,17 @@ final class Outcomes {
     return hasSent;
   }
 
+  /**
+   * Records a write that is about to be sent. Until more is known, it counts as unverified and as
+   * possibly applied.
+   */
   synchronized void sending(List<FullPath> paths) {
     hasSent = true;
     paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
     paths.forEach(path -> unrefused.merge(path, 1, Integer::sum));
   }
 
+  /** Records that Vault refused a write, so it no longer counts as possibly applied. */
   synchronized void refused(List<FullPath> paths) {
     paths.forEach(path -> countDown(unrefused, path));
   }
@@ -69,6 +76,7 @@ final class Outcomes {
     return Set.copyOf(unrefused.keySet());
   }
 
+  /** Records that the effect of a write is known, so it no longer counts as unverified. */
   synchronized void readBack(List<FullPath> paths, boolean hasEffect) {
     paths.forEach(path -> countDown(unverified, path));
     if (hasEffect) {
@@ -99,7 +107,10 @@ final class Outcomes {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }
 
-  /** Records what else can have changed the items of a failed write, or still can. */
+  /**
+   * Records a further explanation for a failed write, such as that somebody else wrote meanwhile,
+   * or that the request may still arrive.
+   */
   synchronized void explain(List<FullPath> paths, Problem explanation) {
     paths.forEach(path -> explanations.put(path, explanation));
   }

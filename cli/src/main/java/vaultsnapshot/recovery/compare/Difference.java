@@ -183,6 +183,7 @@ public record Difference(
             comparedWithCurrent);
   }
 
+  /** Returns this difference with the KV version that stays readable after the write. */
   public Difference superseding(Optional<FormerVersion> version) {
     return new Difference(
         state,

@@ -70,7 +70,10 @@ final class IdentityDraft {
     this.now = states.now.identitiesIn(mount.folder());
   }
 
-  /** A deleted ID that a group still lists is no link to the copy, so it isn't replaced. */
+  /**
+   * Replaces the IDs of a store's identities with those of their recreations. The ID of an identity
+   * that the store lacks isn't replaced: a group that still lists it has no link to the recreation.
+   */
   private static IdentityStore withCopies(IdentityStore store, Map<String, String> copies) {
     UnaryOperator<String> ids = id -> store.get(id).isPresent() ? copies.getOrDefault(id, id) : id;
     return copies.isEmpty() ? store : store.map(each -> each.withIds(ids));
@@ -131,6 +134,9 @@ final class IdentityDraft {
             .withParents(group.parents().stream().filter(id -> !ids.contains(id)).toList());
   }
 
+  /**
+   * Removes an entity or group, so that the one with the ID {@code original} can take its place.
+   */
   void remove(String id, String original) {
     changed.put(id, Optional.empty());
     replacedBy.put(id, original);

@@ -48,8 +48,8 @@ public final class IdentityMerge {
   }
 
   /**
-   * Merges the entities and groups, and keeps each added one in the groups that give it one of
-   * these denials.
+   * Merges the entities and groups. An entity or group that was added stays in each group that
+   * gives it a policy with a deny rule.
    *
    * @param returning the UUIDs of the deleted auth methods that this run recovers
    */

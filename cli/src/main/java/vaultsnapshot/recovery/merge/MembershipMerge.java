@@ -126,9 +126,9 @@ final class MembershipMerge {
   }
 
   /**
-   * Returns whether a revert drops its run's link to an identity that it removes. A created
-   * subgroup never leaves a denying parent, so that link stays, and the plan refuses the parent's
-   * removal.
+   * Returns whether a membership that the reverted run added goes away, because the merge removes
+   * the identity that it refers to. A subgroup never leaves a parent with a denying policy, so that
+   * membership stays, and the plan refuses to remove the parent.
    */
   private boolean endsWithRemoval(Membership link) {
     return mode.revertsRun()
@@ -153,7 +153,10 @@ final class MembershipMerge {
     } while (keptAny);
   }
 
-  /** Returns whether it kept the membership. */
+  /**
+   * Keeps a membership without which the member would lose a denying policy, and returns whether it
+   * did.
+   */
   private boolean keepIfDenying(Membership link) {
     Set<PolicyName> lost = policiesWithInherited(link.group());
     if (!isAddedAndKept(link.member())) {

@@ -155,7 +155,10 @@ public final class MountMerge {
             .isPresent();
   }
 
-  /** Moving a mount aside deletes nothing, but clients would read the old values again. */
+  /**
+   * Returns whether the mount that has taken the path was written to after the incident. Moving a
+   * mount aside deletes nothing, but clients would read the old values again.
+   */
   private static boolean hasLaterWork(MountState successor) {
     return !successor.isNewAndEmpty() && !successor.laterChanges().isEmpty();
   }

@@ -49,7 +49,10 @@ public final class FieldDiffs {
       Pattern.compile(
           "(token_|secret_id_)?bound_(?!claims_type).+|allowed_.+|allow_any_name|audience|cidr_list|required_extensions");
 
-  /** Matches the durations that JSON and saved plans have as text. Others are numbers there. */
+  /**
+   * Matches the fields whose durations are written as text in JSON and saved plans. Other durations
+   * are numbers there.
+   */
   private static final Pattern DURATION =
       Pattern.compile(".*(ttl|period|duration|leeway|interval)");
 

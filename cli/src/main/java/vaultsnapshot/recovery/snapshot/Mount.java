@@ -22,8 +22,10 @@ public record Mount(String table, JsonObject description) {
   public static final String KV_V1 = "KV v1";
   public static final String KV_V2 = "KV v2";
 
+  /** Matches the storage keys of static roles and of write-ahead log entries. */
   private static final Pattern OWN_WORK = Pattern.compile("(static-roles?|wal)/");
 
+  /** The JSON texts of a setting that has its default. */
   private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
   /**

@@ -226,7 +226,10 @@ final class LimitedVersions {
         && !old.hash().equals(damaged.hash());
   }
 
-  /** Moves a time past the version that a run wrote, which its revert must never undelete. */
+  /**
+   * Returns {@code time}, or the time at which the reverted run wrote this secret if that is later.
+   * Reverting a run must never undelete the version that the run wrote.
+   */
   private Instant afterRun(ItemRef item, Instant time) {
     return Optional.ofNullable(states.to.secrets().get(item.id()))
         .filter(written ->

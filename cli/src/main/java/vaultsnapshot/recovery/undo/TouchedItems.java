@@ -95,8 +95,8 @@ final class TouchedItems {
   }
 
   /**
-   * Adds all static roles and OIDC keys, because {@code diff} takes their replaced credentials for
-   * a scheduled rotation.
+   * Adds all static roles and OIDC keys. {@code diff} doesn't report that their credentials were
+   * replaced, because that looks like a scheduled rotation.
    */
   void addHiddenCredentials() throws IOException {
     List<String> folders = new ArrayList<>();
@@ -112,7 +112,9 @@ final class TouchedItems {
         .forEach((id, item) -> add(item.source(), Set.of(id)));
   }
 
-  /** Adds all ACL policies, even unchanged ones, to find their denials. */
+  /**
+   * Adds all ACL policies, even unchanged ones, because the merge must know which have a deny rule.
+   */
   void addPolicies() {
     for (NamespacedMount mount : older.all()) {
       if (mount.entry().rootType().equals("system")) {

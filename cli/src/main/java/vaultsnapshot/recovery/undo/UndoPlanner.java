@@ -156,6 +156,7 @@ public final class UndoPlanner {
         .fittedTo(new LiveRights(DataApi.of(cluster.session(), ""), older));
   }
 
+  /** Returns the API writes that make the pause unnecessary, or {@link RoleWrites#NONE}. */
   private RoleWrites replacePause(List<PlannedWrite> writes)
       throws IOException, InterruptedException {
     if (exact) {
@@ -339,7 +340,10 @@ public final class UndoPlanner {
     return refusals;
   }
 
-  /** A mount that a run recovered stays in place, and must not block the rest of its revert. */
+  /**
+   * Returns why the mounts in this content can't return to their paths. When an earlier run is
+   * reverted, a mount that it recovered stays in place, and must not block the other writes.
+   */
   private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
     for (NamespacedMount mount : content.mounts()) {

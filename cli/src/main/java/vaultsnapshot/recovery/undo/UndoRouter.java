@@ -100,7 +100,10 @@ record UndoRouter(
         write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
   }
 
-  /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
+  /**
+   * Returns a note with the subgroups that a group regains, if any. Vault stores these memberships
+   * in the subgroups, so the group's fields don't show them.
+   */
   private List<Note> regainedSubgroups(Revert.EntityOrGroup write, IdentityStore afterwards) {
     IdentityStore now = states.now.identitiesIn(write.mount().folder());
     return SideEffect.REGAINS_SUBGROUPS.ifAny(
@@ -112,8 +115,9 @@ record UndoRouter(
   }
 
   /**
-   * Vault leaves a deleted group's ID in its subgroups, so they rejoin it without a write of their
-   * own. The run's revert must still select them.
+   * Returns the identity's path, followed by those of the subgroups that rejoin a recreated group.
+   * Vault leaves a deleted group's ID in its subgroups, so they need no write, but an {@code undo}
+   * of this run must still select them.
    */
   private List<FullPath> writtenPaths(Revert.EntityOrGroup write) {
     IdentityStore now = states.now.identitiesIn(write.mount().folder());

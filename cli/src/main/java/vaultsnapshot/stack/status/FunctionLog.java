@@ -104,7 +104,10 @@ final class FunctionLog {
     }
   }
 
-  /** Neither the functions' roles nor a deployment recreate the group. */
+  /**
+   * Returns the advice for a deleted log group. Neither the functions' roles nor a deployment
+   * recreate it.
+   */
   private String howToRecreate(String group) {
     String options =
         stack.account().cliOptions() + " --log-group-name " + Printable.shellWord(group);

@@ -123,6 +123,9 @@ public final class PolicyDiff {
     lines.forEach(line -> all.add(marker + Printable.line(line.replace("\t", "  "))));
   }
 
+  /**
+   * Sorts each block of changed lines in place, so that its removed lines precede its added ones.
+   */
   private static List<String> removalsFirst(List<String> lines) {
     int start = 0;
     for (int end = 0; end <= lines.size(); end++) {

@@ -135,7 +135,10 @@ public record PlanFile(
     return file;
   }
 
-  /** Only such a plan has no snapshot. The record of a run has no request that says so. */
+  /**
+   * Returns whether the file is for {@code recover --live-version}. A run's record has no request,
+   * so there it shows in the lack of a snapshot.
+   */
   private static boolean isOfLiveVersion(Header header, JsonObject json) {
     return header.command() == PlanReport.Operation.RECOVER
         && Json.object(json, "request")

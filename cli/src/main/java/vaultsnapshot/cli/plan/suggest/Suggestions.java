@@ -163,8 +163,8 @@ public record Suggestions(
   }
 
   /**
-   * Returns a {@code recover} of one secret without options, some of which hide the choice of
-   * fields.
+   * Returns a {@code recover} of one secret without any option. With some options, the prompt
+   * wouldn't offer the choice of fields.
    */
   public Optional<String> recoverAlone(FullPath secret) {
     return command(own ->

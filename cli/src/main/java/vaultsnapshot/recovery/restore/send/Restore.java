@@ -61,7 +61,10 @@ public final class Restore {
   /** How long to wait for a node to become active. An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
-  /** How long one read of the marker after a refusal may take. It outlasts a quota per minute. */
+  /**
+   * How long one read of the marker after a refusal may take. It is over a minute, so that the read
+   * can wait for a rate limit quota with that interval.
+   */
   private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(70);
 
   private static final String FULL_DISK = "a full disk ('no space left on device')";

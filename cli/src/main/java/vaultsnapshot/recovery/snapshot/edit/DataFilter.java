@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Decides which of a snapshot's data is restored to another cluster: everything that the target
- * cluster supports and that is safe for the restore's purpose (a move or a copy). All other data is
- * removed and listed in the report.
+ * cluster supports and that is safe for the restore's purpose (a move, a test copy or an isolated
+ * server). All other data is removed and listed in the report.
  */
 record DataFilter(
     OpenSnapshot snapshot,

@@ -170,7 +170,8 @@ public final class IdentityStore {
 
   /**
    * Returns the groups that an entity has joined, or the subgroups that a group has gained, since
-   * an earlier state. A group that was missing then gains even those that still had its ID.
+   * an earlier state. If the group didn't exist in the earlier state, all its subgroups count, even
+   * those that still stored its ID.
    */
   public List<Identity> groupsGainedSince(IdentityStore earlier, Identity identity) {
     Set<String> before =

@@ -30,7 +30,10 @@ public record KvVersion(
     return state == State.READABLE;
   }
 
-  /** Numbers repeat after a secret is recreated or a cluster is restored, so times count too. */
+  /**
+   * Returns whether both are the same version. Numbers repeat after a secret is recreated or a
+   * cluster is restored, so times count too.
+   */
   public boolean isSameAs(KvVersion other) {
     return number == other.number && writtenAt.equals(other.writtenAt);
   }

@@ -199,7 +199,8 @@ public final class UnpackedArchive {
     }
 
     /**
-     * Returns whether all entries are in {@link EntryOrderCheck}, including any that a pass skips.
+     * Returns whether the storage keys of all entries ascend strictly, including those that a pass
+     * skips.
      */
     public boolean isAscending() {
       return order.isAscending();

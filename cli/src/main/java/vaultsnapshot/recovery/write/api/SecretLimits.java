@@ -99,8 +99,9 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
   }
 
   /**
-   * Returns whether writing a new version destroys the current one. Raising {@code max_versions}
-   * from 1 keeps it, but it counts as lost if the engine's configuration is unknown.
+   * Returns whether writing a new version destroys the current one. A write that raises {@code
+   * max_versions} from 1 normally keeps it, but that isn't assumed if the engine's configuration is
+   * unknown.
    */
   public boolean losesCurrentVersion() {
     return engine.isEmpty() ? keepsOneVersion() : limitWith(wanted) == 1;

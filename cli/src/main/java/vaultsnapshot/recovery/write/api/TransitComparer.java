@@ -90,6 +90,7 @@ public final class TransitComparer {
     return settings;
   }
 
+  /** Returns whether the live key is the snapshot's key, and still has all of its versions. */
   private static boolean hasVersionsOf(
       LiveMount engine, String target, JsonObject live, JsonObject policy)
       throws IOException, InterruptedException {
