@@ -44,7 +44,7 @@ import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -80,7 +80,7 @@ final class ToStringTest {
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 
   private static final List<Class<?>> CLASSES =
-      Stream.of(Secret.class, Content.class).flatMap(ToStringTest::classesOfModule).toList();
+      Stream.of(Secret.class, LazyContent.class).flatMap(ToStringTest::classesOfModule).toList();
 
   @Test
   void recordsDontPrintSecrets() {
@@ -190,7 +190,7 @@ final class ToStringTest {
       case "Set" -> Set.of(sample(arguments[0]));
       case "SequencedSet" -> new LinkedHashSet<>(Set.of(sample(arguments[0])));
       case "NavigableSet" -> new TreeSet<>(Set.of(sample(arguments[0])));
-      case "Content" -> (Content<String>) () -> CANARY;
+      case "Content" -> (LazyContent<String>) () -> CANARY;
       case "Task" -> (Task<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);

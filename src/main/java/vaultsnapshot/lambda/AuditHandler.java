@@ -17,7 +17,7 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.AuditAction;
 import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.Bucket;
@@ -31,7 +31,7 @@ import vaultsnapshot.lambda.audit.SnapshotAge;
  * contains problems.
  */
 public final class AuditHandler implements RequestStreamHandler {
-  private final Problems settingsProblems = new Problems();
+  private final InputProblems settingsProblems = new InputProblems();
   private final Environment environment = new Environment(System.getenv(), settingsProblems);
   private final StorageSettings settings = StorageSettings.read(environment);
   private final S3Client s3;
@@ -40,15 +40,15 @@ public final class AuditHandler implements RequestStreamHandler {
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.require(environment);
-    s3 = FunctionS3.client(settings, AwsEndpoints.takeOver(environment));
-    SamLocal.addAdvice(environment);
+    s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank(environment));
+    SamLocal.addEnvFileHint(environment);
   }
 
   @Override
   public void handleRequest(InputStream event, OutputStream result, Context context)
       throws IOException {
     InvocationContext invocation = InvocationContext.start(settings.cluster(), context);
-    Problems problems = settingsProblems.copy();
+    InputProblems problems = settingsProblems.copy();
     AuditAction action =
         EventReader.readAuditAction(new String(event.readAllBytes(), UTF_8), problems);
     try {
@@ -82,7 +82,7 @@ public final class AuditHandler implements RequestStreamHandler {
       throws IOException, InterruptedException {
     return switch (action) {
       case AGE -> {
-        SnapshotAge age = audit.age();
+        SnapshotAge age = audit.readAge();
         invocation.metrics().writeAge(age.seconds());
         invocation.logEnd(field("newestAgeSeconds", age.seconds()));
         yield age.toJson();

@@ -25,8 +25,8 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.Bucket;
@@ -41,7 +41,7 @@ import vaultsnapshot.lambda.check.SetupReport;
  * the list of checks.
  */
 public final class SnapshotHandler implements RequestStreamHandler {
-  private final Problems settingsProblems = new Problems();
+  private final InputProblems settingsProblems = new InputProblems();
   private final Environment environment = new Environment(System.getenv(), settingsProblems);
   private final Settings settings = Settings.read(environment);
 
@@ -49,7 +49,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
       environment.required(
           "CREDENTIALS_SECRET",
           "the ARN of the Secrets Manager secret with the function's Vault credentials");
-  private final AwsEndpoints endpoints = AwsEndpoints.takeOver(environment);
+  private final AwsEndpoints endpoints = AwsEndpoints.overrideSdkIfBlank(environment);
   private final PartBuffers buffers = PartBuffers.forHeap();
 
   // Loading the AWS SDK takes most of a cold start. Another thread does it, while this one loads
@@ -63,7 +63,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
   /** Creates the handler. Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
-    SamLocal.addAdvice(environment);
+    SamLocal.addEnvFileHint(environment);
   }
 
   @Override
@@ -87,7 +87,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
 
   private String run(String event, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
-    Problems problems = settingsProblems.copy();
+    InputProblems problems = settingsProblems.copy();
     BackupRequest request =
         EventReader.readBackupRequest(event, invocation.requestId(), Instant.now(), problems);
     problems.throwIfAny("settings and event");
@@ -127,7 +127,9 @@ public final class SnapshotHandler implements RequestStreamHandler {
         .writeStored(
             receipt.clusterChange().isPresent(),
             SizeDrop.percent(
-                receipt, dependencies.catalog().until(deadlines.cleanUp()), invocation.log()));
+                receipt,
+                dependencies.catalog().withDeadline(deadlines.cleanUp()),
+                invocation.log()));
     invocation.logEnd(
         field("status", receipt.status().label()),
         field("key", receipt.object().key()),

@@ -108,7 +108,7 @@ final class BackupIT {
         Duration.ofMinutes(1),
         () ->
             function.process().output().stream()
-                .flatMap(line -> Json.object(line.text()).stream())
+                .flatMap(line -> Json.parseObject(line.text()).stream())
                 .filter(line -> Json.text(line, "message").equals(Optional.of("Finished")))
                 .anyMatch(line -> firstReceipt.get("sizeBytes").equals(line.get("sizeBytes"))));
   }
@@ -230,7 +230,7 @@ final class BackupIT {
     assertThat(firstOutput)
         .filteredOn(line -> !line.standardError())
         .map(OutputLine::text)
-        .allMatch(line -> Json.object(line).isPresent())
+        .allMatch(line -> Json.parseObject(line).isPresent())
         .anyMatch(line -> line.contains("\"stored\""));
     assertThat(function.process().outputText()).doesNotContain(text(cluster.secret(), "secret_id"));
   }

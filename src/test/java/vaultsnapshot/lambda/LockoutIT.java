@@ -13,7 +13,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.support.backup.PreparedCluster;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.manual.Page;
@@ -60,7 +60,7 @@ final class LockoutIT {
                   .replace("MOUNT_ACCESSOR", mount.get("mount_accessor").getAsString())
                   .replace("ALIAS_IDENTIFIER", role.roleId()));
       assertThat(vault.revoke(node, vault.login(node, correct)))
-          .isInstanceOf(RevocationResult.Revoked.class);
+          .isInstanceOf(SessionEndResult.Revoked.class);
     }
   }
 }

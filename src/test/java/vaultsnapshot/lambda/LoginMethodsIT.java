@@ -248,7 +248,7 @@ final class LoginMethodsIT {
   }
 
   private static AwsLoginBody identity(RecordedRequest request) {
-    return new AwsLoginBody(Json.object(FakeVault.body(request)).orElseThrow());
+    return new AwsLoginBody(Json.parseObject(FakeVault.body(request)).orElseThrow());
   }
 
   private static void assertStoredAndRevoked(String label, JsonObject secret) {

@@ -87,7 +87,7 @@ final class SamLocalIT {
     FunctionSetup deployment = FunctionSetup.create(secret);
 
     SamCli.run(readme("cp env.example.json"), folder);
-    JsonObject file = Json.object(Files.readString(folder.resolve("env.json"))).orElseThrow();
+    JsonObject file = Json.parseObject(Files.readString(folder.resolve("env.json"))).orElseThrow();
     JsonObject variables = file.getAsJsonObject("Parameters");
     variables.addProperty("SNAPSHOT_BUCKET", deployment.bucket());
     variables.addProperty("CREDENTIALS_SECRET", deployment.environment().get("CREDENTIALS_SECRET"));

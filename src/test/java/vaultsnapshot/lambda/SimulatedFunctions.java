@@ -66,7 +66,7 @@ public final class SimulatedFunctions implements AutoCloseable {
         new BackupRequest(BackupRequest.Action.BACKUP, now, Optional.empty(), Optional.empty(), id);
     String receipt = SnapshotHandler.backUp(servers.dependencies(), request, invocation(now));
     // A backup needs the machine's clock for its deadlines, so correct the time afterwards.
-    String key = Json.text(Json.object(receipt).orElseThrow(), "key").orElseThrow();
+    String key = Json.text(Json.parseObject(receipt).orElseThrow(), "key").orElseThrow();
     Map<String, String> metadata = new HashMap<>(bucket().metadata(key));
     metadata.put(ObjectMetadata.TAKEN_AT, now.toString());
     bucket().put(key, bucket().content(key), metadata);
@@ -81,7 +81,7 @@ public final class SimulatedFunctions implements AutoCloseable {
 
   /** Applies the lifecycle rule for hourly snapshots, as S3 does at midnight. */
   public void expire(Instant now) {
-    String newestExpiring = SnapshotName.stamp(now.minus(Duration.ofDays(2)));
+    String newestExpiring = SnapshotName.formatTime(now.minus(Duration.ofDays(2)));
     for (String key : bucket().keys()) {
       String name = key.substring(key.lastIndexOf('/') + 1);
       if (bucket().tags(key).containsValue("hourly") && name.compareTo(newestExpiring) < 0) {
@@ -95,7 +95,7 @@ public final class SimulatedFunctions implements AutoCloseable {
   public List<JsonObject> takeLog() {
     String text = output.toString(UTF_8);
     output.reset();
-    return text.lines().map(line -> Json.object(line).orElseThrow()).toList();
+    return text.lines().map(line -> Json.parseObject(line).orElseThrow()).toList();
   }
 
   private InvocationContext invocation(Instant now) {

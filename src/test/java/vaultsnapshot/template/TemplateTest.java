@@ -29,7 +29,7 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.telemetry.Metrics;
 import vaultsnapshot.support.Repository;
@@ -42,7 +42,7 @@ import vaultsnapshot.support.template.Template;
 final class TemplateTest {
   private static final Pattern METRIC = Pattern.compile("\"Name\":\"(\\w+)\"");
 
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @ParameterizedTest
   @CsvSource({
@@ -80,7 +80,7 @@ final class TemplateTest {
             "ONLY_ADMINISTRATORS_DELETE");
     assertThat(StorageSettings.read(new Environment(audit, problems)).retentionDays())
         .contains(new RetentionDays(2, 14, 60, 400));
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test

@@ -13,8 +13,8 @@ import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.SecretLookalikes;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -26,52 +26,52 @@ public final class AwsProfileChoice {
   private record SessionKey(Optional<String> profile, String region) {}
 
   private final AwsVariables variables;
-  private final Logins logins;
+  private final CredentialProviders credentialProviders;
   private final Map<SessionKey, AwsSession> sessions = new HashMap<>();
   private Optional<ProfileFiles> files = Optional.empty();
   private Optional<ClockCheck> clockCheck = Optional.empty();
-  private volatile Optional<String> typedProfile = Optional.empty();
-  private volatile Optional<String> typedRegion = Optional.empty();
+  private volatile Optional<String> profileOption = Optional.empty();
+  private volatile Optional<String> regionOption = Optional.empty();
 
   private Consumer<String> warnings = _ -> {};
 
   public AwsProfileChoice(Map<String, String> variables) {
     this.variables = new AwsVariables(variables);
-    this.logins = new Logins(this.variables);
+    this.credentialProviders = new CredentialProviders(this.variables);
   }
 
   /**
    * Stores the values of {@code --profile} and {@code --region}. Call this before the command runs.
    */
   public void useOptions(Optional<String> profile, Optional<String> region) {
-    typedProfile = profile;
-    typedRegion = region;
+    profileOption = profile;
+    regionOption = region;
   }
 
   /**
    * Warns once if AWS's time differs from {@code clock}, and once if requests to AWS bypass a SOCKS
    * proxy. Call this before the first session.
    */
-  public synchronized void checkClock(InstantSource clock, Consumer<String> warnings) {
+  public synchronized void enableWarnings(InstantSource clock, Consumer<String> warnings) {
     clockCheck = Optional.of(new ClockCheck(clock, warnings));
     this.warnings = warnings;
   }
 
-  public Optional<String> typedProfile() {
-    return typedProfile;
+  public Optional<String> profileOption() {
+    return profileOption;
   }
 
-  public Optional<String> typedRegion() {
-    return typedRegion;
+  public Optional<String> regionOption() {
+    return regionOption;
   }
 
   /**
    * Returns the user's {@code --profile} and {@code --region} options, each with a leading space,
    * for a suggested command.
    */
-  public String typedOptions() {
-    return typedProfile.map(name -> " --profile " + Printable.shellWord(name)).orElse("")
-        + typedRegion.map(name -> " --region " + Printable.shellWord(name)).orElse("");
+  public String optionsToSuggest() {
+    return profileOption.map(name -> " --profile " + Printable.shellWord(name)).orElse("")
+        + regionOption.map(name -> " --region " + Printable.shellWord(name)).orElse("");
   }
 
   /**
@@ -79,17 +79,17 @@ public final class AwsProfileChoice {
    *
    * @param configured the name of the AWS profile that samconfig.toml specifies, if any
    */
-  public Optional<String> namedRegion(Optional<String> configured) throws InvalidInputException {
-    String profile = requireProfile(typedProfile.or(() -> configured));
+  public Optional<String> explicitRegion(Optional<String> configured) throws InvalidInputException {
+    String profile = requireProfile(profileOption.or(() -> configured));
     Optional<String> ofProfile = files().setting(profile, ProfileProperty.REGION);
     // A Region becomes part of host names, and so of errors and DNS queries.
-    if (typedRegion.isEmpty()
+    if (regionOption.isEmpty()
         && variables.region().filter(SecretLookalikes::mayBeSecret).isPresent()) {
       throw new InvalidInputException(
           "Configuration error",
           "AWS_REGION or AWS_DEFAULT_REGION looks like a secret. Set it to a Region such as eu-central-1.");
     }
-    return typedRegion.or(variables::region).or(() -> ofProfile);
+    return regionOption.or(variables::region).or(() -> ofProfile);
   }
 
   /**
@@ -97,7 +97,7 @@ public final class AwsProfileChoice {
    * Region of this EC2 instance.
    */
   public Optional<String> region(Optional<String> configured) throws InvalidInputException {
-    Optional<String> named = namedRegion(configured);
+    Optional<String> named = explicitRegion(configured);
     if (named.isPresent() || !variables.allowsInstanceMetadata()) {
       return named;
     }
@@ -118,7 +118,7 @@ public final class AwsProfileChoice {
    */
   public synchronized AwsSession session(Optional<String> configured, String region)
       throws InvalidInputException {
-    Optional<String> chosen = typedProfile.or(() -> configured);
+    Optional<String> chosen = profileOption.or(() -> configured);
     SessionKey key = new SessionKey(chosen, region);
     AwsSession session = sessions.get(key);
     if (session == null) {
@@ -133,7 +133,10 @@ public final class AwsProfileChoice {
               clockCheck);
       session =
           new AwsSession(
-              settings, chosen.isPresent() ? logins.ofProfile(settings) : logins.ofShell(settings));
+              settings,
+              chosen.isPresent()
+                  ? credentialProviders.ofProfile(settings)
+                  : credentialProviders.ofEnvironment(settings));
       if (sessions.isEmpty()) {
         warnAboutSocks();
       }
@@ -157,7 +160,9 @@ public final class AwsProfileChoice {
   private String requireProfile(Optional<String> chosen) throws InvalidInputException {
     String name = chosen.orElse(variables.profile());
     Set<String> known = new TreeSet<>(files().all().profiles().keySet());
-    boolean isOptional = chosen.isEmpty() && (name.equals("default") || logins.shellHasOwn());
+    boolean isOptional =
+        chosen.isEmpty()
+            && (name.equals("default") || credentialProviders.environmentHasCredentials());
     if (isOptional || known.contains(name)) {
       return name;
     }
@@ -168,11 +173,11 @@ public final class AwsProfileChoice {
     } else if (known.isEmpty()) {
       problem = "doesn't exist. You have no profiles. Create one with 'aws configure'.";
     } else {
-      problem = "doesn't exist. Your profiles are: " + Problems.firstOf(known, ", ");
+      problem = "doesn't exist. Your profiles are: " + InputProblems.joinFirstTen(known, ", ");
     }
     throw new InvalidInputException(
         "Configuration error",
-        Printable.line(
+        Printable.escapeLine(
             "The AWS profile %s from %s %s"
                 .formatted(SecretLookalikes.quote(name), origin(chosen), problem)));
   }
@@ -186,7 +191,7 @@ public final class AwsProfileChoice {
 
   private String origin(Optional<String> chosen) {
     if (chosen.isPresent()) {
-      return typedProfile.isPresent() ? "--profile" : "samconfig.toml";
+      return profileOption.isPresent() ? "--profile" : "samconfig.toml";
     }
     return variables.get("AWS_DEFAULT_PROFILE").isPresent() ? "AWS_DEFAULT_PROFILE" : "AWS_PROFILE";
   }

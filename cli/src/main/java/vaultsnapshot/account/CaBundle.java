@@ -15,8 +15,8 @@ import javax.net.ssl.X509TrustManager;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
@@ -54,9 +54,9 @@ public final class CaBundle {
     String origin =
         ofShell.isPresent()
             ? "AWS_CA_BUNDLE"
-            : Printable.line("ca_bundle in the AWS profile '" + profile + "'");
+            : Printable.escapeLine("ca_bundle in the AWS profile '" + profile + "'");
     try {
-      Problems problems = new Problems();
+      InputProblems problems = new InputProblems();
       String pem = TextDecoder.decode(Files.readAllBytes(variables.file(name.get())));
       List<X509Certificate> cas = Pem.caBundle(origin, pem, problems).certificates();
       problems.throwIfAny("Configuration error");

@@ -29,7 +29,7 @@ record ClientSettings(
 
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
       B builder, Apache5HttpClient.Builder http, AwsCredentialsProvider credentials) {
-    new EmptyEndpoints(variables, files, profile).hideFrom(builder);
+    new EmptyEndpoints(variables, files, profile).applyTo(builder);
     trust.ifPresent(http::tlsTrustManagersProvider);
     // Pass the profile file and name, so that the SDK reads the profile's endpoints and its FIPS
     // and dual-stack settings.

@@ -24,7 +24,7 @@ record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile
   private static final Map<String, String> SERVICES =
       Map.of("secretsmanager", "secrets_manager", "ssooidc", "sso_oidc");
 
-  void hideFrom(AwsClientBuilder<?, ?> client) {
+  void applyTo(AwsClientBuilder<?, ?> client) {
     if (variables.hasEmptyStartingWith(VARIABLE)) {
       System.setProperty("aws.ignoreConfiguredEndpointUrls", "true");
       String sdkPackage = client.getClass().getPackageName().replaceFirst(".*\\.", "");

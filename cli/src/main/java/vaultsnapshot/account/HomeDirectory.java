@@ -11,11 +11,11 @@ public final class HomeDirectory {
   /** Returns {@code HOME}, or else the home in the user's passwd entry. */
   public static Optional<Path> of(Map<String, String> variables) {
     String home = variables.getOrDefault("HOME", "").strip();
-    return home.isEmpty() ? inPasswd() : Optional.of(Path.of(home));
+    return home.isEmpty() ? fromPasswd() : Optional.of(Path.of(home));
   }
 
   /** Returns the home in the user's passwd entry. Without an entry, Java reports {@code ?}. */
-  public static Optional<Path> inPasswd() {
+  public static Optional<Path> fromPasswd() {
     return Optional.of(Path.of(System.getProperty("user.home", ""))).filter(Path::isAbsolute);
   }
 

@@ -11,7 +11,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.sts.model.RegionDisabledException;
 import software.amazon.awssdk.services.sts.model.StsException;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -34,7 +34,7 @@ final class LoginFailure {
 
   private static SdkClientException withMessage(String message) {
     InvalidInputException explained =
-        new InvalidInputException("Configuration error", Printable.line(message));
+        new InvalidInputException("Configuration error", Printable.escapeLine(message));
     return SdkClientException.create(explained.problems().getFirst(), explained);
   }
 
@@ -70,7 +70,7 @@ final class LoginFailure {
    * Returns whether an error means that STS is down or disabled in the Region, so that no
    * credentials would work.
    */
-  static boolean isOfStsRegion(Throwable cause) {
+  static boolean isStsUnavailable(Throwable cause) {
     return cause instanceof RegionDisabledException
         || (cause instanceof StsException error && error.statusCode() >= 500);
   }
@@ -89,7 +89,7 @@ final class LoginFailure {
           case UnknownHostException _ ->
               "a host name can't be resolved (" + root.getMessage() + ")";
           case InterruptedException _ -> "the login was interrupted";
-          case AwsServiceException refused -> new AwsAnswer(refused).describe();
+          case AwsServiceException refused -> new AwsErrorResponse(refused).describe();
           default -> Failures.message(root);
         };
     String line = text.strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
@@ -98,7 +98,7 @@ final class LoginFailure {
 
   private static Optional<String> connectionRemedy(RuntimeException failure) {
     List<Throwable> causes = Failures.chain(failure);
-    if (causes.stream().anyMatch(LoginFailure::isOfStsRegion)) {
+    if (causes.stream().anyMatch(LoginFailure::isStsUnavailable)) {
       return Optional.of(
           "STS is unavailable in this Region. Retry, or choose another Region with --region.");
     }

@@ -15,7 +15,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import software.amazon.awssdk.services.sts.model.Credentials;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -69,7 +69,7 @@ final class MfaProfile implements AwsCredentialsProvider {
     try {
       return sts.assumeRole(request.build()).credentials();
     } catch (AwsServiceException refused) {
-      if (LoginFailure.isOfStsRegion(refused)) {
+      if (LoginFailure.isStsUnavailable(refused)) {
         throw refused;
       }
       String problem =
@@ -77,7 +77,7 @@ final class MfaProfile implements AwsCredentialsProvider {
               ? "needs an MFA code, but there is no terminal to prompt for it. Instead of the profile, use the temporary credentials from: aws configure export-credentials --format env --profile "
                   + Printable.shellWord(profile)
               : "couldn't assume its role (%s). Check the MFA code. Each code works only once."
-                  .formatted(new AwsAnswer(refused).code());
+                  .formatted(new AwsErrorResponse(refused).code());
       SdkClientException failure = LoginFailure.of(profile, problem);
       failure.addSuppressed(refused);
       throw failure;
@@ -90,7 +90,7 @@ final class MfaProfile implements AwsCredentialsProvider {
       while (typed != null && !typed.strip().matches("\\d{6}")) {
         terminal.write(
             "Enter the 6-digit MFA code for %s: "
-                .formatted(Printable.line(serial))
+                .formatted(Printable.escapeLine(serial))
                 .getBytes(UTF_8));
         typed = terminal.readLine();
       }

@@ -75,39 +75,40 @@ record ProfileChain(String name, List<Link> links) {
   }
 
   private static Source sourceOf(ProfileFiles files, Profile profile) {
-    if (has(profile, ProfileProperty.ROLE_ARN)
-        && has(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
+    if (hasAny(profile, ProfileProperty.ROLE_ARN)
+        && hasAny(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
       return Source.WEB_IDENTITY;
-    } else if (has(profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
+    } else if (hasAny(profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
       return Source.IDENTITY_CENTER;
     } else if (files.credentials().profile(profile.name()).flatMap(AccessKeys::of).isPresent()) {
       return Source.CREDENTIALS_FILE;
-    } else if (has(profile, ProfileProperty.LOGIN_SESSION)) {
+    } else if (hasAny(profile, ProfileProperty.LOGIN_SESSION)) {
       return Source.CONSOLE_LOGIN;
-    } else if (has(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
+    } else if (hasAny(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
       return Source.PROCESS;
-    } else if (hasKeys(profile) || has(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
+    } else if (hasKeys(profile) || hasAny(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
       return Source.CONFIG_FILE;
     }
     // An incomplete SSO or role configuration must fail instead of falling back to this machine's
     // IAM role.
-    if (has(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
+    if (hasAny(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
       return Source.IDENTITY_CENTER;
     }
-    return has(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
+    return hasAny(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
   }
 
   private static boolean isRole(Profile profile) {
-    return has(profile, ProfileProperty.ROLE_ARN)
-        && has(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
-        && !has(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
+    return hasAny(profile, ProfileProperty.ROLE_ARN)
+        && hasAny(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
+        && !hasAny(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
   }
 
   private static boolean hasKeys(Profile profile) {
-    return has(profile, ProfileProperty.AWS_ACCESS_KEY_ID, ProfileProperty.AWS_SECRET_ACCESS_KEY);
+    return hasAny(
+        profile, ProfileProperty.AWS_ACCESS_KEY_ID, ProfileProperty.AWS_SECRET_ACCESS_KEY);
   }
 
-  private static boolean has(Profile profile, String... settings) {
+  private static boolean hasAny(Profile profile, String... settings) {
     return Stream.of(settings).anyMatch(profile.properties()::containsKey);
   }
 }

@@ -40,7 +40,7 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
     } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
       throw new InvalidInputException(
           "Configuration error",
-          Printable.line(file + " can't be read: " + malformed.getMessage()));
+          Printable.escapeLine(file + " can't be read: " + malformed.getMessage()));
     }
   }
 

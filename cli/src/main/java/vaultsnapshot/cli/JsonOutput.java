@@ -56,13 +56,13 @@ final class JsonOutput {
     if (exitCode == ExitCode.SUCCESS) {
       return document.toString(UTF_8);
     }
-    JsonObject json = Json.object(document.toString(UTF_8)).orElseGet(JsonObject::new);
+    JsonObject json = Json.parseObject(document.toString(UTF_8)).orElseGet(JsonObject::new);
     String message =
         failure.orElse(
             json.isEmpty()
                 ? "The command failed. Standard error says why."
                 : "The command found or left problems, which the other fields describe.");
     json.add("error", Json.of("message", secrets.hideIn(message)));
-    return RecordJson.print(json);
+    return RecordJson.format(json);
   }
 }

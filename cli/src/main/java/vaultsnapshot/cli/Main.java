@@ -45,7 +45,7 @@ public final class Main {
     // Fail if standard output couldn't be written. On a full disk, a truncated secret would
     // otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
-      context.fail(
+      context.printError(
           "The command succeeded, but its standard output couldn't be written in full: %s."
               .formatted(output.failure().get()));
       exitCode = ExitCode.FAILED;

@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackResource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * A deployed stack of template.yaml, as CloudFormation describes it.
@@ -63,7 +63,7 @@ public record BackupStack(
           "The stack %s doesn't exist in %s. Check the Region and your AWS profile, or deploy the stack if it is new.\n%s"
               .formatted(name, account.region(), retainedBucketAdvice(account)));
     }
-    stack.get().requireFunction();
+    stack.get().requireUsable();
     return stack.get();
   }
 
@@ -112,7 +112,9 @@ public record BackupStack(
    * versions.
    */
   private boolean isOurs() {
-    return parameters.keySet().containsAll(Set.of("ClusterName", "VaultAddr", SamConfig.SECRET));
+    return parameters
+        .keySet()
+        .containsAll(Set.of("ClusterName", "VaultAddr", SamEnvironment.SECRET_ARN_PARAMETER));
   }
 
   /**
@@ -129,8 +131,8 @@ public record BackupStack(
   }
 
   /** Fails if the stack's creation hasn't succeeded, or if its template is too old or not ours. */
-  public void requireFunction() throws ExplainedException {
-    if (function().isEmpty() && isForeign()) {
+  public void requireUsable() throws ExplainedException {
+    if (backupFunction().isEmpty() && isForeign()) {
       throw new ExplainedException(
           "The stack %s belongs to another application. Check the stack's name, the Region and your AWS profile."
               .formatted(name));
@@ -147,7 +149,7 @@ public record BackupStack(
           "The stack %1$s failed to create (%2$s), so you must delete it and deploy again. First, find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s'. If it mentions 'MemorySize', your account has a low Lambda memory quota, so set MemoryMegabytes=512. Then run 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
-    if (function().isEmpty()) {
+    if (backupFunction().isEmpty()) {
       throw new ExplainedException(
           "The stack %s isn't ready: its status is %s, and its outputs list no backup function (SnapshotFunction). %s"
               .formatted(name, state, rollbackAdvice().orElseGet(this::adviceWithoutFunction)));
@@ -185,7 +187,7 @@ public record BackupStack(
    */
   public boolean sharesMetricsWith(BackupStack other) {
     return !id.equals(other.id)
-        && !other.function().isEmpty()
+        && !other.backupFunction().isEmpty()
         && cluster().equals(other.cluster())
         && regionAndAccount().equals(other.regionAndAccount());
   }
@@ -206,7 +208,7 @@ public record BackupStack(
   }
 
   /** Returns the name of the function that takes backups. */
-  public String function() {
+  public String backupFunction() {
     return outputs.getOrDefault("SnapshotFunction", "");
   }
 

@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import software.amazon.awssdk.services.lambda.model.ThrottleReason;
 import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -51,9 +51,9 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
    *
    * @param failed whether the function threw an exception or timed out
    */
-  public record Answer(boolean failed, String text) {
+  public record Response(boolean failed, String text) {
     public JsonObject json() {
-      return Json.object(text).orElseGet(JsonObject::new);
+      return Json.parseObject(text).orElseGet(JsonObject::new);
     }
 
     String errorMessage() {
@@ -66,7 +66,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
    * reactivates the function. After other failures, such as a lost response, the function may
    * already be running.
    */
-  public Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
+  public Response invoke(JsonObject detail) throws ExplainedException, InterruptedException {
     Instant deadline = Instant.now().plus(MAX_WAKE_UP);
     for (boolean first = true; ; first = false) {
       try {
@@ -101,7 +101,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
 
   private static boolean isWakingUp(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
-        && WAKING_UP.contains(new AwsAnswer(error).code());
+        && WAKING_UP.contains(new AwsErrorResponse(error).code());
   }
 
   /** Returns whether a failure proves that the function didn't start. */
@@ -112,10 +112,10 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
     // Lambda's own 502 errors, such as InvalidSubnetIDException, all mean that the function
     // couldn't start. A 502 from a proxy has no such error code, and proves nothing.
     return error.statusCode() < 500
-        || (error.statusCode() == 502 && new AwsAnswer(error).code().endsWith("Exception"));
+        || (error.statusCode() == 502 && new AwsErrorResponse(error).code().endsWith("Exception"));
   }
 
-  private Answer invokeOnce(JsonObject detail) throws ExplainedException {
+  private Response invokeOnce(JsonObject detail) throws ExplainedException {
     SdkBytes event = SdkBytes.fromUtf8String(Json.of("detail", detail).toString());
     InvokeResponse response =
         stack
@@ -127,6 +127,6 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
                 stack.timeout().plus(RESPONSE_MARGIN),
                 "lambda:InvokeFunction",
                 lambda -> lambda.invoke(request -> request.functionName(name).payload(event)));
-    return new Answer(response.functionError() != null, response.payload().asUtf8String());
+    return new Response(response.functionError() != null, response.payload().asUtf8String());
   }
 }

@@ -12,33 +12,35 @@ import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * Finds the stack of a cluster.
  *
- * @param clusters the environments of samconfig.toml that {@code setup} or a person has filled in
- * @param unreadable why an environment of that file can't be read, if there is such an environment
+ * @param environments the environments of samconfig.toml that {@code setup} or a person has filled
+ *     in
+ * @param firstReadError why an environment of that file can't be read, if there is such an
+ *     environment
  */
 public record StackFinder(
-    AwsProfileChoice aws, List<SamConfig> clusters, Optional<String> unreadable) {
+    AwsProfileChoice aws, List<SamEnvironment> environments, Optional<String> firstReadError) {
   /**
    * Creates a finder for the clusters in this samconfig.toml. If the file doesn't exist, the finder
    * has no configured clusters.
    */
   public static StackFinder of(AwsProfileChoice aws, Path file) throws IOException {
-    List<SamConfig> clusters = new ArrayList<>();
+    List<SamEnvironment> clusters = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     if (Files.exists(file)) {
-      for (SamConfig config : SamConfig.read(file).environments()) {
+      for (SamEnvironment environment : SamEnvironment.read(file).environments()) {
         try {
-          if (config.isUsed() && config.namesDeployment()) {
-            clusters.add(config);
+          if (environment.isSetUp() && environment.namesDeployment()) {
+            clusters.add(environment);
           }
         } catch (InvalidInputException problem) {
           problems.add(
               "%s To skip [%s], choose another environment's cluster with --cluster NAME."
-                  .formatted(problem.getMessage(), config.environment()));
+                  .formatted(problem.getMessage(), environment.environmentName()));
         }
       }
     }
@@ -46,27 +48,30 @@ public record StackFinder(
   }
 
   /** Returns all environments that name a stack. Fails if any environment is unreadable. */
-  public List<SamConfig> allWithStackName() throws InvalidInputException {
+  public List<SamEnvironment> allWithStackName() throws InvalidInputException {
     return withStackName(environmentsOf(Optional.empty()));
   }
 
-  private static List<SamConfig> withStackName(List<SamConfig> environments) {
-    return environments.stream().filter(config -> config.stackName().isPresent()).toList();
+  private static List<SamEnvironment> withStackName(List<SamEnvironment> environments) {
+    return environments.stream()
+        .filter(environment -> environment.stackName().isPresent())
+        .toList();
   }
 
   /**
    * Returns this cluster's environments, or all if no cluster is given. Fails if the user could
    * mean an unreadable one, because skipping it would select another cluster's stack.
    */
-  private List<SamConfig> environmentsOf(Optional<String> cluster) throws InvalidInputException {
-    List<SamConfig> matching = new ArrayList<>();
-    for (SamConfig config : clusters) {
-      if (cluster.isEmpty() || cluster.get().equals(config.cluster())) {
-        matching.add(config);
+  private List<SamEnvironment> environmentsOf(Optional<String> cluster)
+      throws InvalidInputException {
+    List<SamEnvironment> matching = new ArrayList<>();
+    for (SamEnvironment environment : environments) {
+      if (cluster.isEmpty() || cluster.get().equals(environment.cluster())) {
+        matching.add(environment);
       }
     }
-    if (unreadable.isPresent() && (cluster.isEmpty() || matching.isEmpty())) {
-      throw new InvalidInputException(unreadable.get());
+    if (firstReadError.isPresent() && (cluster.isEmpty() || matching.isEmpty())) {
+      throw new InvalidInputException(firstReadError.get());
     }
     return matching;
   }
@@ -77,16 +82,16 @@ public record StackFinder(
    * environment.
    */
   public Optional<BackupStack> inSamConfig(Optional<String> cluster) throws ExplainedException {
-    Optional<SamConfig> config = environmentOf(cluster);
-    if (config.isEmpty()) {
+    Optional<SamEnvironment> environment = environmentOf(cluster);
+    if (environment.isEmpty()) {
       return Optional.empty();
     }
     BackupStack stack =
         BackupStack.require(
-            AwsAccount.of(aws, config.get()), config.get().stackName().orElseThrow());
+            AwsAccount.of(aws, environment.get()), environment.get().stackName().orElseThrow());
     if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
       throw new InvalidInputException(
-          config.get().file()
+          environment.get().file()
               + " assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
                   .formatted(stack.name(), cluster.get(), stack.cluster()));
     }
@@ -97,13 +102,16 @@ public record StackFinder(
    * Returns the environment in samconfig.toml for this cluster, or the only environment if no
    * cluster is given. Returns empty if it names no stack, and fails if several environments match.
    */
-  public Optional<SamConfig> environmentOf(Optional<String> cluster) throws InvalidInputException {
-    List<SamConfig> matching = environmentsOf(cluster);
-    List<SamConfig> named = withStackName(matching);
+  public Optional<SamEnvironment> environmentOf(Optional<String> cluster)
+      throws InvalidInputException {
+    List<SamEnvironment> matching = environmentsOf(cluster);
+    List<SamEnvironment> named = withStackName(matching);
     Set<String> clusterNames = new HashSet<>();
-    for (SamConfig config : matching) {
+    for (SamEnvironment environment : matching) {
       clusterNames.add(
-          config.cluster().isEmpty() ? "(no ClusterName in samconfig.toml)" : config.cluster());
+          environment.cluster().isEmpty()
+              ? "(no ClusterName in samconfig.toml)"
+              : environment.cluster());
     }
     // A cluster without a stack_name counts too, or the other cluster would be taken for the only
     // one.
@@ -113,7 +121,7 @@ public record StackFinder(
     if (named.size() > 1) {
       throw ambiguous(
           Optional.of(named.getFirst().cluster()),
-          named.stream().map(config -> config.stackName().orElseThrow()).toList());
+          named.stream().map(environment -> environment.stackName().orElseThrow()).toList());
     }
     return named.stream().findFirst();
   }
@@ -127,18 +135,18 @@ public record StackFinder(
     if (configured.isPresent()) {
       return configured.get();
     }
-    List<SamConfig> unnamed = environmentsOf(cluster);
+    List<SamEnvironment> unnamed = environmentsOf(cluster);
     return unnamed.size() == 1 ? searchWithoutName(unnamed.getFirst()) : searchRegion(cluster);
   }
 
   /**
    * Searches for an environment's stack, whose name the user may pass to each {@code sam deploy}.
    */
-  private BackupStack searchWithoutName(SamConfig config) throws ExplainedException {
+  private BackupStack searchWithoutName(SamEnvironment environment) throws ExplainedException {
     try {
-      return searchRegion(Optional.of(config.cluster()).filter(name -> !name.isEmpty()));
+      return searchRegion(Optional.of(environment.cluster()).filter(name -> !name.isEmpty()));
     } catch (InvalidInputException notFound) {
-      throw new InvalidInputException(config.missingStackName() + " Add it there.");
+      throw new InvalidInputException(environment.missingStackNameMessage() + " Add it there.");
     }
   }
 
@@ -167,7 +175,7 @@ public record StackFinder(
           cluster,
           matching.stream().map(one -> cluster.isEmpty() ? one.cluster() : one.name()).toList());
     }
-    matching.getFirst().requireFunction();
+    matching.getFirst().requireUsable();
     return matching.getFirst();
   }
 

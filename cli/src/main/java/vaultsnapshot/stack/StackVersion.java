@@ -16,7 +16,7 @@ public record StackVersion(Optional<String> number) {
   public static final StackVersion UNKNOWN = new StackVersion(Optional.empty());
 
   /** The version number shared by all early releases, whose functions didn't report a version. */
-  private static final String FIRST = "0.1.0";
+  private static final String EARLY_RELEASE = "0.1.0";
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
@@ -29,13 +29,13 @@ public record StackVersion(Optional<String> number) {
   public static StackVersion of(BackupStack stack, Optional<String> reported) {
     // A stack without this parameter must be version 0.1.0, because every later template has it.
     if (!stack.parameters().containsKey("RestoreTestDays")) {
-      return new StackVersion(Optional.of(FIRST));
+      return new StackVersion(Optional.of(EARLY_RELEASE));
     }
     return new StackVersion(reported.filter(NUMBER.asMatchPredicate()));
   }
 
-  public boolean isFirst() {
-    return number.equals(Optional.of(FIRST));
+  public boolean isEarlyRelease() {
+    return number.equals(Optional.of(EARLY_RELEASE));
   }
 
   /** Returns advice on what to upgrade if the stack and the CLI have different versions. */
@@ -43,9 +43,9 @@ public record StackVersion(Optional<String> number) {
     return number.flatMap(stack -> advice(stack, Version.NUMBER));
   }
 
-  static Optional<String> advice(String stack, String command) {
+  static Optional<String> advice(String stack, String cliVersion) {
     int order =
-        ModuleDescriptor.Version.parse(stack).compareTo(ModuleDescriptor.Version.parse(command));
+        ModuleDescriptor.Version.parse(stack).compareTo(ModuleDescriptor.Version.parse(cliVersion));
     if (order == 0) {
       return Optional.empty();
     }
@@ -55,6 +55,6 @@ public record StackVersion(Optional<String> number) {
             : "Upgrade the CLI to the stack's version, because an older CLI may not recognize newer features.";
     return Optional.of(
         "The stack has version %s, but the CLI has version %s. %s"
-            .formatted(stack, command, remedy));
+            .formatted(stack, cliVersion, remedy));
   }
 }

@@ -63,7 +63,7 @@ public record DataApi(
   }
 
   /** Returns a copy whose paths are relative to the namespace {@code other}. */
-  public DataApi in(String other) {
+  public DataApi inNamespace(String other) {
     return new DataApi(sender, node, token, other, timeout);
   }
 
@@ -71,7 +71,7 @@ public record DataApi(
    * Returns the shell-quoted arguments that address this path in a suggested {@code vault} command,
    * such as {@code -namespace=team secret/app}. The option is omitted in the root namespace.
    */
-  public String arguments(String path) {
+  public String vaultCliArguments(String path) {
     return (namespace.isEmpty() ? "" : "-namespace=" + Printable.shellWord(namespace) + " ")
         + Printable.shellWord(path);
   }
@@ -82,7 +82,7 @@ public record DataApi(
   }
 
   /** Returns a copy with another timeout for each call. */
-  public DataApi within(Duration limit) {
+  public DataApi withTimeout(Duration limit) {
     return new DataApi(sender, node, token, namespace, limit);
   }
 
@@ -104,7 +104,7 @@ public record DataApi(
   }
 
   /** Returns the server's version, or an empty string if the listener hides it. */
-  public String serverVersion() throws VaultException, InterruptedException {
+  public String readServerVersion() throws VaultException, InterruptedException {
     return Json.text(health(), "version").orElse("");
   }
 
@@ -114,7 +114,7 @@ public record DataApi(
     return send(VaultRequest.of(VaultOperation.PRODUCT))
         .json()
         .filter(json -> json.has("initialized"))
-        .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
+        .orElseThrow(() -> VaultOperation.HEALTH.missingContentError(node, "health status"));
   }
 
   /**
@@ -122,7 +122,7 @@ public record DataApi(
    * permanently, for example with 403. Transient failures are thrown.
    */
   public JsonObject readIfAllowed(String path) throws IOException, InterruptedException {
-    return Task.runOrEmptyIfRefused(() -> read(path).orElse(Json.of())).orElse(Json.of());
+    return Task.runOrEmptyOnPermanentFailure(() -> read(path).orElse(Json.of())).orElse(Json.of());
   }
 
   /**
@@ -137,7 +137,7 @@ public record DataApi(
    * Looks up the token that this object uses, or returns {@link TokenStatus#UNKNOWN} if Vault
    * refuses the lookup.
    */
-  public TokenStatus ownToken() throws IOException, InterruptedException {
+  public TokenStatus lookUpToken() throws IOException, InterruptedException {
     return TokenStatus.read(readIfAllowed("auth/token/lookup-self"));
   }
 
@@ -155,19 +155,19 @@ public record DataApi(
    * Tests whether the token may read a path, by reading it. Returns false after a 403, and true if
    * the read succeeds or the path has no data. Any other error is thrown.
    */
-  public boolean tryToRead(String path) throws VaultException, InterruptedException {
+  public boolean canRead(String path) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, path, ""));
     if (response.status() == 403) {
       return false;
     }
     if (response.status() != 200 && !response.isNotFound()) {
-      throw response.failure("");
+      throw response.toException("");
     }
     return true;
   }
 
   /** Sends a read request for the path, and returns the raw response, whatever its status. */
-  public VaultResponse answerTo(String path) throws VaultException, InterruptedException {
+  public VaultResponse readRaw(String path) throws VaultException, InterruptedException {
     return send(request(VaultOperation.READ_SECRET, path, ""));
   }
 
@@ -175,10 +175,10 @@ public record DataApi(
    * Requests the path help ({@code ?help=1}) of a secrets engine or auth method, and throws unless
    * Vault returns 200. This tests that the mount's backend works.
    */
-  public void requireHelp(String mount) throws VaultException, InterruptedException {
+  public void requireMountResponds(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
     if (response.status() != 200) {
-      throw response.failure("");
+      throw response.toException("");
     }
   }
 
@@ -199,7 +199,7 @@ public record DataApi(
    * Returns the relative paths of all namespaces below this object's namespace, at any depth, each
    * with a trailing slash. Call this only for OpenBao.
    */
-  public List<String> namespaces() throws VaultException, InterruptedException {
+  public List<String> listNamespaces() throws VaultException, InterruptedException {
     try {
       return read(request(VaultOperation.READ_SECRET, "sys/namespaces", "?scan=true"))
           .map(data -> Json.texts(data, "keys"))
@@ -263,19 +263,19 @@ public record DataApi(
       VaultResponse response = send(request);
       // Search the body, because redacting a short secret can garble the exception's message.
       if (response.status() == 400 && response.body().contains("check-and-set")) {
-        AcceptedWrites.addOutdated();
+        WriteTracker.addCasConflict();
       }
       requireSuccess(response);
-      AcceptedWrites.add();
+      WriteTracker.addAccepted();
       return response;
     } catch (VaultException failure) {
-      AcceptedWrites.addFailed(failure);
+      WriteTracker.addFailed(failure);
       throw failure;
     }
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    return sender.until(Instant.now().plus(timeout)).send(node, request);
+    return sender.withDeadline(Instant.now().plus(timeout)).send(node, request);
   }
 
   private static void addValues(JsonElement data, List<Secret> values) {
@@ -308,22 +308,22 @@ public record DataApi(
 
   private VaultResponse requireSuccess(VaultResponse response) throws VaultException {
     if (response.status() == 503
-        && response.body().contains(VaultErrorHints.SEALED_NAMESPACE)
+        && response.body().contains(VaultErrorHints.SEALED_NAMESPACE_ERROR)
         && !namespace.isEmpty()) {
-      throw response.failure(
+      throw response.toException(
           "Unseal the namespace %s%s with its own keys"
               .formatted(
                   Printable.shellWord(namespace),
                   namespace.contains("/") ? ", or its sealed parent," : ""));
     }
     if (response.status() == 403) {
-      throw response.failure(
+      throw response.toException(
           response.body().contains("invalid token")
-              ? VaultErrorHints.INVALID_TOKEN
+              ? VaultErrorHints.INVALID_TOKEN_ADVICE
               : "If your token has expired, run 'vault login'. Otherwise, check that its policy allows this request. Vault also returns 403 for a mount that doesn't exist, so check the path with 'vault secrets list'");
     }
     if (response.status() == 404) {
-      throw response.failure("Check the path, and that 'vault secrets list' shows its engine");
+      throw response.toException("Check the path, and that 'vault secrets list' shows its engine");
     }
     return response.requireSuccess();
   }

@@ -39,10 +39,11 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   }
 
   /** Returns all members of the cluster, including those that are down. */
-  public List<RaftPeer> peers() throws VaultException, InterruptedException {
+  public List<RaftPeer> listPeers() throws VaultException, InterruptedException {
     VaultRequest request = request(VaultOperation.RAFT_CONFIGURATION);
     return RaftPeer.readAll(sender.sendForJson(node, request))
-        .orElseThrow(() -> VaultOperation.RAFT_CONFIGURATION.missing(node, "list of servers"));
+        .orElseThrow(
+            () -> VaultOperation.RAFT_CONFIGURATION.missingContentError(node, "list of servers"));
   }
 
   /**
@@ -74,13 +75,14 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   }
 
   /**
-   * Like {@link #restore}, for a caller that has written a {@linkplain #mark marker}.
+   * Like {@link #restore}, for a caller that has written a {@linkplain #writeMarker marker}.
    *
    * @throws UnclearChangeException if the archive's end was sent, and the upload wasn't refused
    * @throws VaultException if the upload was incomplete or refused. A proxy may have sent a
-   *     complete upload twice, so only {@link #isMarked} then shows that the cluster wasn't changed
+   *     complete upload twice, so only {@link #hasMarker} then shows that the cluster wasn't
+   *     changed
    */
-  public void restoreMarked(InputStream snapshot, long sizeBytes, boolean force)
+  public void restoreAfterMarker(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
     upload(snapshot, sizeBytes, force, /* hasMark= */ true);
   }
@@ -97,7 +99,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
         throw body.readFailure().get();
       }
       if (hasMark && body.sentBytes() > Math.max(0, sizeBytes - END_BYTES)) {
-        failure.withOutcome(
+        failure.setOutcome(
             reader.wasRefused(failure)
                 ? VaultException.Outcome.REFUSED
                 : VaultException.Outcome.UNKNOWN);
@@ -106,8 +108,8 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
         throw failure;
       }
       throw body.sentBytes() == 0
-          ? failure.withOutcome(VaultException.Outcome.NOT_SENT)
-          : explainLostResponse(failure, body.sentBytes(), sizeBytes);
+          ? failure.setOutcome(VaultException.Outcome.NOT_SENT)
+          : explainLostResponseOrThrow(failure, body.sentBytes(), sizeBytes);
     }
   }
 
@@ -115,29 +117,29 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    * Writes {@code value} into the token's cubbyhole, as a marker with which to detect the end of a
    * restore.
    *
-   * <p>A restore replaces all data, including the marker. So once {@link #isMarked} returns false,
+   * <p>A restore replaces all data, including the marker. So once {@link #hasMarker} returns false,
    * the node has applied the snapshot.
    */
-  public void mark(String value) throws VaultException, InterruptedException {
+  public void writeMarker(String value) throws VaultException, InterruptedException {
     sender
         .send(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)))
         .requireSuccess();
   }
 
   /**
-   * Returns whether the token's cubbyhole still has the marker that {@link #mark} wrote. After a
-   * restore, it doesn't.
+   * Returns whether the token's cubbyhole still has the marker that {@link #writeMarker} wrote.
+   * After a restore, it doesn't.
    */
-  public boolean isMarked(String value) throws VaultException, InterruptedException {
+  public boolean hasMarker(String value) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.
-    if (response.isNotFound() || (response.status() == 403 && response.hasErrors())) {
+    if (response.isNotFound() || (response.status() == 403 && response.hasErrorList())) {
       return false;
     }
     return Json.text(response.requireData(), MARK_FIELD).equals(Optional.of(value));
   }
 
-  private static VaultException explainLostResponse(
+  private static VaultException explainLostResponseOrThrow(
       VaultException failure, long sentBytes, long sizeBytes) throws UnclearChangeException {
     if (sentBytes > sizeBytes - END_BYTES) {
       throw new UnclearChangeException(

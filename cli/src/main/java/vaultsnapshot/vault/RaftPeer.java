@@ -26,8 +26,8 @@ public record RaftPeer(String nodeId, String address, boolean leader, boolean vo
 
   private static RaftPeer read(JsonObject server) {
     return new RaftPeer(
-        Json.line(server, "node_id").orElse(""),
-        Json.line(server, "address").orElse(""),
+        Json.printableText(server, "node_id").orElse(""),
+        Json.printableText(server, "address").orElse(""),
         Json.flag(server, "leader").orElse(false),
         Json.flag(server, "voter").orElse(false));
   }

@@ -40,7 +40,7 @@ public record SnapshotApi(VaultSession session) {
       return BoundedCall.run(
           () -> reader.read(archive), session.vault().sender().deadline(), download::abort);
     } catch (DamagedArchiveException damaged) {
-      throw damaged.ofRunningCluster();
+      throw damaged.rewordForLiveSnapshot();
     }
   }
 }

@@ -28,14 +28,17 @@ public record StatusApi(VaultSession session) {
    * Returns the node's in-flight requests, as a map from request ID to a text such as "PUT
    * secret/app". Returns empty before Vault 1.10, or if the token may not see them.
    */
-  public Optional<Map<String, String>> runningRequests()
+  public Optional<Map<String, String>> listInFlightRequests()
       throws VaultException, InterruptedException {
     VaultResponse response = session.send(VaultOperation.RUNNING_REQUESTS);
     if (isRefused(response)) {
       return Optional.empty();
     }
     JsonObject all =
-        response.requireSuccess().json().orElseThrow(() -> response.lacks("JSON object"));
+        response
+            .requireSuccess()
+            .json()
+            .orElseThrow(() -> response.missingContentError("JSON object"));
     Map<String, String> requests = new HashMap<>();
     for (String id : all.keySet()) {
       JsonObject request = Json.objectOrEmpty(all, id);
@@ -52,13 +55,13 @@ public record StatusApi(VaultSession session) {
    * Returns the node's {@code sys/metrics}, or empty if the node refuses to show them to this
    * token.
    */
-  public Optional<JsonObject> metrics() throws VaultException, InterruptedException {
+  public Optional<JsonObject> readMetrics() throws VaultException, InterruptedException {
     VaultResponse response = session.send(VaultOperation.METRICS);
     return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
   }
 
   /** Returns the time of the node's clock, in whole seconds. */
-  public Optional<Instant> serverTime() throws VaultException, InterruptedException {
+  public Optional<Instant> readServerTime() throws VaultException, InterruptedException {
     return session
         .vault()
         .sender()
@@ -69,6 +72,6 @@ public record StatusApi(VaultSession session) {
   }
 
   private static boolean isRefused(VaultResponse response) {
-    return response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
+    return response.hasErrorList() && response.status() / 100 == 4 && response.status() != 429;
   }
 }

@@ -36,8 +36,8 @@ public record SystemApi(RequestSender sender) {
    * Reads a node's seal status. The node doesn't have to be initialized, unsealed or a member of
    * the cluster.
    */
-  public SealStatus sealStatus(URI node) throws VaultException, InterruptedException {
-    return new NodeStatusReader(sender).seal(node);
+  public SealStatus readSealStatus(URI node) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).readSealStatus(node);
   }
 
   /**
@@ -48,12 +48,12 @@ public record SystemApi(RequestSender sender) {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
     // If the configured seal type doesn't match the storage, the node returns an error instead of
     // its status. Count that as sealed. Only its message identifies this error.
-    return (response.hasErrors() && response.body().contains("barrier seal type"))
+    return (response.hasErrorList() && response.body().contains("barrier seal type"))
         || response
             .requireSuccess()
             .json()
             .flatMap(status -> Json.flag(status, "sealed"))
-            .orElseThrow(() -> response.lacks("seal status"));
+            .orElseThrow(() -> response.missingContentError("seal status"));
   }
 
   /**
@@ -64,7 +64,7 @@ public record SystemApi(RequestSender sender) {
    * @param bytes the approximate size of the body, or 0 for no body. Go's HTTP server reads at most
    *     256 KiB of an unused body before it responds
    */
-  public void ping(URI node, int bytes) throws VaultException, InterruptedException {
+  public void sendSpeedProbe(URI node, int bytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
     if (bytes > 0) {
       // Use random bytes, so that the body is as incompressible as a snapshot. A VPN could compress
@@ -90,8 +90,8 @@ public record SystemApi(RequestSender sender) {
   }
 
   /** Returns the leader's {@code api_addr}, if the node reports it. */
-  public Optional<String> leaderAddress(URI node) throws VaultException, InterruptedException {
-    return new NodeStatusReader(sender).leaderAddress(node);
+  public Optional<String> readLeaderAddress(URI node) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).readLeaderAddress(node);
   }
 
   /** Sends one unseal key to a sealed node. */

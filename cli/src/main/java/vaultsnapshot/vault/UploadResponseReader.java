@@ -26,7 +26,7 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
     // Note the status first, because reading a gateway's own 403 throws.
     isRefusal = VaultException.isClientError(open.status());
     VaultResponse response = open.read();
-    if (response.hasErrors() && BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
+    if (response.hasErrorList() && BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
       isRefusal = true;
     }
     return response;

@@ -17,12 +17,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.IgnoredSettings;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.SecretLookalikes;
-import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TextDecoder;
@@ -82,7 +82,7 @@ public final class VaultVariables {
         replaced.put(vault, bao);
       }
     });
-    return new Environment(all, new Problems(replaced));
+    return new Environment(all, new InputProblems(replaced));
   }
 
   /** Returns an error message if {@code VAULT_ADDR} and {@code BAO_ADDR} disagree. */
@@ -145,7 +145,8 @@ public final class VaultVariables {
   }
 
   private static List<URI> addresses(String text) {
-    return VaultAddressParser.read(new Environment(Map.of("VAULT_ADDR", text), new Problems()));
+    return VaultAddressParser.read(
+        new Environment(Map.of("VAULT_ADDR", text), new InputProblems()));
   }
 
   /** Reads the connection settings and the token. */
@@ -179,14 +180,14 @@ public final class VaultVariables {
 
   private static ClusterSecret read(Environment environment, String token) {
     Map<String, String> sources = new HashMap<>();
-    List<String> ignored = new ArrayList<>(setAmong(environment, IGNORED));
+    List<String> ignored = new ArrayList<>(definedAmong(environment, IGNORED));
     JsonObject json =
         Json.of(
             "token", token,
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
     for (Map.Entry<String, List<String>> key : PEM_VARIABLES) {
-      List<String> set = setAmong(environment, key.getValue());
+      List<String> set = definedAmong(environment, key.getValue());
       if (!set.isEmpty()) {
         sources.put(key.getKey(), set.getFirst());
         readPem(environment, set.getFirst()).ifPresent(pem -> json.addProperty(key.getKey(), pem));
@@ -205,13 +206,13 @@ public final class VaultVariables {
             .filter(String::isBlank)
             .flatMap(_ -> environment.text("VAULT_CACERT"));
     return secret.with(
-        new UnusedSettings(
-            secret.unused().skippedCas(),
+        new IgnoredSettings(
+            secret.ignoredSettings().skippedCaCertificates(),
             emptyFile,
             ignored.stream().map(environment.problems()::nameOf).toList()));
   }
 
-  private static List<String> setAmong(Environment environment, List<String> variables) {
+  private static List<String> definedAmong(Environment environment, List<String> variables) {
     return variables.stream().filter(name -> environment.text(name).isPresent()).toList();
   }
 
@@ -221,7 +222,7 @@ public final class VaultVariables {
       return Optional.of(value);
     }
     return variable.equals("VAULT_CAPATH")
-        ? readPemFolder(environment, value)
+        ? readPemDirectory(environment, value)
         : readPem(environment, variable, value);
   }
 
@@ -239,7 +240,7 @@ public final class VaultVariables {
     }
   }
 
-  private static Optional<String> readPemFolder(Environment environment, String folder) {
+  private static Optional<String> readPemDirectory(Environment environment, String folder) {
     try (Stream<Path> files = Files.walk(Path.of(folder))) {
       return Optional.of(
           files
@@ -247,7 +248,7 @@ public final class VaultVariables {
               .flatMap(file -> readPem(environment, "VAULT_CAPATH", file.toString()).stream())
               .collect(Collectors.joining("\n")));
     } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
-      environment.refuse(
+      environment.reportInvalid(
           "VAULT_CAPATH", ", which can't be read. Set it to a directory of PEM files");
       return Optional.empty();
     }

@@ -39,9 +39,9 @@ final class AwsProfileChoiceTest {
     AwsProfileChoice second = choice("[profile ops]\nregion = eu-west-1\n[profile dev]");
 
     assertThat(first.region(OPS)).contains("us-east-2");
-    assertThat(first.typedOptions()).isEqualTo(" --profile dev --region us-east-2");
+    assertThat(first.optionsToSuggest()).isEqualTo(" --profile dev --region us-east-2");
     assertThat(second.region(OPS)).contains("eu-west-1");
-    assertThat(second.typedOptions()).isEmpty();
+    assertThat(second.optionsToSuggest()).isEmpty();
   }
 
   @ParameterizedTest

@@ -93,7 +93,7 @@ final class StackProfileIT {
   }
 
   private MockResponse answer(RecordedRequest request) {
-    Optional<JsonObject> decrypt = Json.object(FakeVault.body(request));
+    Optional<JsonObject> decrypt = Json.parseObject(FakeVault.body(request));
     if (decrypt.isEmpty()) {
       return LoopbackServer.text(200, STACK);
     }

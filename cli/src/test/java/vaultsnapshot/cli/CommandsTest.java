@@ -202,7 +202,8 @@ final class CommandsTest {
 
   @Test
   void dateIncludesTheWholeDay() {
-    assertThat(TimeConverter.endOf("2026-11-22")).contains(Instant.parse("2026-11-22T23:59:59Z"));
+    assertThat(TimeConverter.parseUpperBound("2026-11-22"))
+        .contains(Instant.parse("2026-11-22T23:59:59Z"));
   }
 
   @ParameterizedTest
@@ -213,7 +214,7 @@ final class CommandsTest {
     "2026-12-21T04:00+01:00, 2026-12-21T03:00:00Z"
   })
   void timesAreReadInAllForms(String text, Instant time) {
-    assertThat(TimeConverter.endOf(text)).contains(time);
+    assertThat(TimeConverter.parseUpperBound(text)).contains(time);
   }
 
   @ParameterizedTest
@@ -305,11 +306,11 @@ final class CommandsTest {
   @Test
   void everyStepHasItsOwnRate() {
     ProgressLine progress = new ProgressLine(context(true, () -> now));
-    progress.reached("verify", 0, Optional.of(90L));
+    progress.onProgress("verify", 0, Optional.of(90L));
     now = now.plusSeconds(600);
-    progress.reached("transfer", 0, Optional.empty());
+    progress.onProgress("transfer", 0, Optional.empty());
     now = now.plusSeconds(2);
-    progress.reached("transfer", 8_000_000, Optional.empty());
+    progress.onProgress("transfer", 8_000_000, Optional.empty());
     assertThat(err()).isEqualTo("\r\u001b[Ktransfer: 8.0 MB, 4.0 MB/s");
   }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -26,14 +26,14 @@ import vaultsnapshot.vault.SnapshotApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Reaches a test cluster with its root token and unseal keys, without any prompt. */
-record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryFolder)
+record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryDirectory)
     implements ClusterConnection {
 
   static DirectConnection to(LocalCluster cluster, Path folder) {
     Map<String, String> variables = cluster.variables();
     VaultClient client =
         new VaultClient(
-            VaultVariables.settings(new Environment(variables, new Problems())),
+            VaultVariables.settings(new Environment(variables, new InputProblems())),
             Instant.now().plus(Duration.ofMinutes(10)));
     return new DirectConnection(cluster, client, folder);
   }
@@ -52,13 +52,13 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   }
 
   @Override
-  public OpenSnapshot unseal(SealedSnapshot.Archive fresh) throws IOException {
+  public OpenSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException {
     String[] shares = cluster.keys().unsealKeys().toArray(String[]::new);
     return new SealedSnapshot(fresh).unseal(SealKeyUnwrapper.of(OpenableSnapshots.combine(shares)));
   }
 
   @Override
-  public void foundDamage(List<DamagedRecord> records) {
+  public void reportDamage(List<DamagedRecord> records) {
     throw new AssertionError(records);
   }
 

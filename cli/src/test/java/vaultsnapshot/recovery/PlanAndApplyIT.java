@@ -18,15 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.recover.Origin;
-import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.recover.SnapshotChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.undo.Incident;
-import vaultsnapshot.recovery.undo.UndoRun;
+import vaultsnapshot.recovery.undo.PlannedUndo;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.vault.DataApi;
@@ -78,10 +78,11 @@ final class PlanAndApplyIT {
             SecretChoice.NONE);
     try (OpenSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
-      RecoverRun.Inputs inputs =
-          new RecoverRun.Inputs(before, reader, new Origin(true, Set.of()), listener);
+      PlannedRecover.Inputs inputs =
+          new PlannedRecover.Inputs(before, reader, new SnapshotChoice(true, Set.of()), listener);
 
-      assertRecovers("web", RecoverRun.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
+      assertRecovers(
+          "web", PlannedRecover.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
     }
   }
 
@@ -93,11 +94,16 @@ final class PlanAndApplyIT {
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       Incident incident =
           new Incident(
-              before, reader.readWithAnyToken().snapshot(), "", true, TimeWindow.UNLIMITED, false);
-      UndoRun.Inputs inputs =
-          new UndoRun.Inputs(incident, false, false, connection, reader, _ -> Map.of());
+              before,
+              reader.readWithoutTokenCheck().snapshot(),
+              "",
+              true,
+              TimeWindow.UNLIMITED,
+              false);
+      PlannedUndo.Inputs inputs =
+          new PlannedUndo.Inputs(incident, false, false, connection, reader, _ -> Map.of());
 
-      assertRecovers("shop", UndoRun.planFor(inputs, everything));
+      assertRecovers("shop", PlannedUndo.planFor(inputs, everything));
     }
   }
 
@@ -108,7 +114,7 @@ final class PlanAndApplyIT {
     Path file = api.snapshot(folder.resolve(team + ".snap"));
     api.delete("sys/auth/" + team);
     api.delete("kv/" + team);
-    return connection.unseal(new PackedArchive(() -> Files.newInputStream(file)));
+    return connection.decrypt(new PackedArchive(() -> Files.newInputStream(file)));
   }
 
   private void assertRecovers(String team, PlannedRun<?> run) throws Exception {
@@ -119,7 +125,7 @@ final class PlanAndApplyIT {
             connection, run.pause().orElseThrow(), () -> Files.createFile(backup), listener);
 
     RunResult result =
-        run.conclude(new PlanRunner(run.writes(), Polling.REAL_TIME, _ -> {}).run(pause));
+        run.conclude(new PlanRunner(run.writePlan(), PollingClock.REAL_TIME, _ -> {}).run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
     assertThat(result.written())

@@ -12,16 +12,17 @@ import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
-import vaultsnapshot.recovery.recover.RecoverRun;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /** Records the milestones of a run. It ignores progress, which depends on timing. */
-final class RecordingListener implements RecoverRun.Listener, PauseRunner.Listener, PauseListener {
+final class RecordingListener
+    implements PlannedRecover.Listener, PauseRunner.Listener, PauseListener {
   final List<String> events = new ArrayList<>();
 
   @Override
-  public IntConsumer comparing() {
+  public IntConsumer onComparing() {
     return _ -> {};
   }
 
@@ -31,7 +32,7 @@ final class RecordingListener implements RecoverRun.Listener, PauseRunner.Listen
   }
 
   @Override
-  public void compared() {
+  public void onCompared() {
     events.add("compared");
   }
 
@@ -41,7 +42,7 @@ final class RecordingListener implements RecoverRun.Listener, PauseRunner.Listen
   }
 
   @Override
-  public void ended(PauseResult result) {
+  public void onEnded(PauseResult result) {
     events.add("ended");
   }
 
@@ -56,12 +57,12 @@ final class RecordingListener implements RecoverRun.Listener, PauseRunner.Listen
   }
 
   @Override
-  public void checking() {
+  public void onChecking() {
     events.add("checking");
   }
 
   @Override
-  public void checked(PauseCheck check, PauseResult result) {
+  public void onChecked(PauseCheck check, PauseResult result) {
     events.add("checked");
   }
 
@@ -71,23 +72,23 @@ final class RecordingListener implements RecoverRun.Listener, PauseRunner.Listen
   }
 
   @Override
-  public void reached(Stage stage) {}
+  public void onStage(RestoreStage stage) {}
 
   @Override
-  public void unguarded() {}
+  public void onDeadlockGuardUnavailable() {}
 
   @Override
-  public void waitsFor(List<String> requests) {}
+  public void onWaitingForRequests(List<String> requests) {}
 
   @Override
-  public void postponed(Duration time) {}
+  public void onPostponed(Duration time) {}
 
   @Override
-  public void disturbedBy(Activity activity) {}
+  public void onAttemptAborted(Activity activity) {}
 
   @Override
-  public void pausedFor(Duration time) {}
+  public void onPausedFor(Duration time) {}
 
   @Override
-  public void cannotEndYet(Optional<Exception> first, IOException reason) {}
+  public void onCannotEndYet(Optional<Exception> first, IOException reason) {}
 }

@@ -26,13 +26,13 @@ final class BackupStackTest {
     "CREATE_FAILED, Deploy the stack again"
   })
   void stackWithoutFunctionGetsAdviceThatCloudFormationAccepts(String state, String advice) {
-    assertThatThrownBy(stack(state, Map.of())::requireFunction)
+    assertThatThrownBy(stack(state, Map.of())::requireUsable)
         .hasMessageContainingAll(state, advice);
   }
 
   @Test
   void anotherApplicationIsNotToBeDeployedOver() {
-    assertThatThrownBy(stack("UPDATE_COMPLETE", Map.of("BucketName", "shop"))::requireFunction)
+    assertThatThrownBy(stack("UPDATE_COMPLETE", Map.of("BucketName", "shop"))::requireUsable)
         .hasMessageContaining("belongs to another application");
   }
 

@@ -89,7 +89,8 @@ final class DataApiTest {
           return FakeVault.json(400, error.toString());
         });
     JsonObject data =
-        Json.object("{\"password\":\"canary\",\"list\":[{\"pin\":4711}],\"quoted\":\"a\\\"b\"}")
+        Json.parseObject(
+                "{\"password\":\"canary\",\"list\":[{\"pin\":4711}],\"quoted\":\"a\\\"b\"}")
             .orElseThrow();
     assertThatThrownBy(() ->
             DataApi.of(client.client(), new Secret("t"), "").write("secret/data/a", data, data))

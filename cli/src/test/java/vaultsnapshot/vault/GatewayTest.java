@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Closeables;
 import vaultsnapshot.support.clients.TestVaultClient;
@@ -56,7 +56,7 @@ final class GatewayTest {
                 () -> api.write("secret/db", Json.of()),
                 () -> api.delete("secret/db"),
                 () -> api.read("secret/db"),
-                () -> api.tryToRead("secret/db")))
+                () -> api.canRead("secret/db")))
         .allSatisfy(call ->
             assertThatThrownBy(call)
                 .is(PERMANENT)
@@ -152,7 +152,8 @@ final class GatewayTest {
             Stream.of(paths).map(this::at).collect(Collectors.joining(",")),
             "VAULT_HEADERS",
             Json.of("Proxy-Authorization", "Bearer " + TOKEN).toString());
-    VaultSettings settings = VaultVariables.settings(new Environment(variables, new Problems()));
+    VaultSettings settings =
+        VaultVariables.settings(new Environment(variables, new InputProblems()));
     return DataApi.of(
         closeables.add(new TestVaultClient(settings)).client(), new Secret("hvs.token"), "");
   }

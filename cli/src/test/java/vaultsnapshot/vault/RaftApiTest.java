@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
@@ -39,9 +39,10 @@ final class RaftApiTest {
     join();
     RecordedRequest request = node.requests(JOIN).getFirst();
     assertThat(request.getHeaders().get("X-Vault-Token")).isNull();
-    JsonObject body = Json.object(FakeVault.body(request)).orElseThrow();
+    JsonObject body = Json.parseObject(FakeVault.body(request)).orElseThrow();
     assertThat(body.get("leader_api_addr").getAsString()).isEqualTo(LEADER.toString());
-    assertThat(Pem.certificates("ca", body.get("leader_ca_cert").getAsString(), new Problems()))
+    assertThat(
+            Pem.certificates("ca", body.get("leader_ca_cert").getAsString(), new InputProblems()))
         .containsExactly(SharedCertificates.CA.certificate());
   }
 
@@ -72,7 +73,7 @@ final class RaftApiTest {
   @Test
   void restoreRemovesTheMark() throws Exception {
     node.answer(CUBBYHOLE, FakeVault.json(204, ""));
-    raft().mark("before");
+    raft().writeMarker("before");
     assertThat(FakeVault.body(node.requests(CUBBYHOLE).getFirst())).contains("before");
 
     assertThat(isMarkedAfter(200, "{\"data\":{\"restore\":\"before\"}}")).isTrue();
@@ -98,7 +99,7 @@ final class RaftApiTest {
 
   private boolean isMarkedAfter(int status, String answer) throws Exception {
     node.answer(CUBBYHOLE, FakeVault.json(status, answer));
-    return raft().isMarked("before");
+    return raft().hasMarker("before");
   }
 
   private RaftApi raft() {

@@ -58,7 +58,8 @@ final class RaftRestoreTest {
     assertThatThrownBy(() -> restore(settings, SIZE_BYTES, true))
         .is(PERMANENT)
         .hasMessageContainingAll(
-            VaultOperation.FORCE_RESTORE.at(node.address()), "\"sys/storage/raft/snapshot-force\"");
+            VaultOperation.FORCE_RESTORE.errorPrefix(node.address()),
+            "\"sys/storage/raft/snapshot-force\"");
   }
 
   @Test
@@ -171,7 +172,7 @@ final class RaftRestoreTest {
         VaultClient client =
             new VaultClient(
                     TestVaultClient.settings(server.address()), Instant.now().plusSeconds(60))
-                .with(RateLimitWait.upTo(Duration.ofDays(1)))) {
+                .withRateLimitWait(RateLimitWait.upTo(Duration.ofDays(1)))) {
       server.answer(FakeVault.SNAPSHOT, FakeVault.error(429, "rate limit quota exceeded"));
       ActiveNode node = new ActiveNode(server.address(), "id", "", 0, "shamir", 1, 1);
       RaftApi raft =

@@ -75,9 +75,10 @@ final class RepeatedRequestsTest {
   void pinnedRequestsAreNotRepeated() {
     balancer.answer(DATA, SEALED).answer(FakeVault.SNAPSHOT, SEALED);
 
-    assertThatThrownBy(() -> DataApi.of(Pinning.pinned(session), "").write("secret/db", Json.of()))
+    assertThatThrownBy(
+            () -> DataApi.of(SessionPinning.pinned(session), "").write("secret/db", Json.of()))
         .hasMessageContaining("Unseal the node");
-    assertThatThrownBy(() -> Pinning.pinned(session).download())
+    assertThatThrownBy(() -> SessionPinning.pinned(session).download())
         .hasMessageContaining("Unseal the node");
 
     assertThat(balancer.requests(DATA)).hasSize(1);

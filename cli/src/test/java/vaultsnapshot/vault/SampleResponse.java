@@ -24,20 +24,20 @@ public enum SampleResponse {
     this.body = body;
   }
 
-  /** Tells {@link AcceptedWrites} as {@link DataApi} does, and throws if this is an error. */
+  /** Tells {@link WriteTracker} as {@link DataApi} does, and throws if this is an error. */
   public void receive() throws VaultException {
     if (this == ACCEPTED) {
-      AcceptedWrites.add();
+      WriteTracker.addAccepted();
       return;
     }
     if (this == OUTDATED) {
-      AcceptedWrites.addOutdated();
+      WriteTracker.addCasConflict();
     }
     VaultRequest request = VaultRequest.of(VaultOperation.DELETE, "/v1/kv/a");
     VaultException failure =
         new VaultResponse(request, URI.create("http://127.0.0.1"), status, Duration.ZERO, "", body)
-            .failure();
-    AcceptedWrites.addFailed(failure);
+            .toException();
+    WriteTracker.addFailed(failure);
     throw failure;
   }
 }

@@ -225,7 +225,7 @@ final class DeployedStack implements AutoCloseable {
                 + physicalId("AlarmMail"));
     try (InputStream answer = tokens.toURL().openStream()) {
       JsonObject token =
-          Json.object(new String(answer.readAllBytes(), StandardCharsets.UTF_8)).orElseThrow();
+          Json.parseObject(new String(answer.readAllBytes(), StandardCharsets.UTF_8)).orElseThrow();
       aws(
           Page.read("docs/setup/install.md")
               .command("aws sns confirm-subscription")
@@ -315,7 +315,7 @@ final class DeployedStack implements AutoCloseable {
       if (result.contains("FunctionError")) {
         throw new AssertionError(text);
       }
-      return Json.object(text).orElseThrow();
+      return Json.parseObject(text).orElseThrow();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

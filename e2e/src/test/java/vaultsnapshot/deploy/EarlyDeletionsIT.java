@@ -76,7 +76,8 @@ final class EarlyDeletionsIT {
       cli.variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "production"));
       cli.variables.putAll(variables);
       cli.guard.backdateListings();
-      JsonObject list = Json.object(cli.run("list --json").assertExitCode(0).out()).orElseThrow();
+      JsonObject list =
+          Json.parseObject(cli.run("list --json").assertExitCode(0).out()).orElseThrow();
       assertThat(list.has("deletedEarly")).isTrue();
       return Json.texts(list, "deletedEarly");
     }

@@ -444,7 +444,9 @@ final class FindBucketIT {
     s3.deleteObject(request -> request.bucket(bucket).key(keys.getFirst()));
     assertThat(cli.run("list").err())
         .contains("overwritten before their retention period expired: " + keys.getFirst() + ". ");
-    assertThat(Json.texts(Json.object(cli.run("list --json").out()).orElseThrow(), "deletedEarly"))
+    assertThat(
+            Json.texts(
+                Json.parseObject(cli.run("list --json").out()).orElseThrow(), "deletedEarly"))
         .containsExactly(keys.getFirst());
   }
 }

@@ -55,7 +55,8 @@ final class HealthyStackIT {
 
   @Test
   void statusAsJsonHasNoProblems() {
-    JsonObject json = Json.object(cli.run("status --json").assertExitCode(0).out()).orElseThrow();
+    JsonObject json =
+        Json.parseObject(cli.run("status --json").assertExitCode(0).out()).orElseThrow();
 
     assertThat(Json.objects(json, "clusters").getFirst().toString())
         .contains(
@@ -66,7 +67,7 @@ final class HealthyStackIT {
   void checkAsJsonHasPassed() {
     String json = cli.run("check --json --cluster " + STACK.name).assertExitCode(0).out();
 
-    assertThat(Json.object(json).orElseThrow().toString())
+    assertThat(Json.parseObject(json).orElseThrow().toString())
         .startsWith("{\"passed\":true,\"checks\":[{\"check\":")
         .contains("\"healthy\":true");
   }
@@ -87,7 +88,7 @@ final class HealthyStackIT {
   void wrongClockOnlyCausesOneWarning() {
     cli.later = Duration.ofMinutes(-10);
     Result status = cli.run("status --json");
-    assertThat(Json.object(status.assertExitCode(0).out())).isPresent();
+    assertThat(Json.parseObject(status.assertExitCode(0).out())).isPresent();
     assertThat(status.err()).containsOnlyOnce("The clocks differ");
   }
 

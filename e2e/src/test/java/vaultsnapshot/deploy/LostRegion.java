@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
@@ -30,7 +30,7 @@ final class LostRegion {
     this.newCluster = newCluster;
     saved = lost.saveProject();
     samConfig = saved.resolve("samconfig.toml");
-    SamConfig.read(samConfig).withParameter("RetentionDays", RETENTION).write();
+    SamEnvironment.read(samConfig).withParameter("RetentionDays", RETENTION).write();
     newCluster.ca().writePem(saved.resolve("vault-ca.pem"));
     Files.writeString(saved.resolve("token"), newCluster.keys().rootToken());
     Files.write(saved.resolve("old-keys"), lost.keys().quorum());
@@ -54,7 +54,10 @@ final class LostRegion {
   /** Copies the retention periods, and removes the old environment. */
   void editSamConfig() throws IOException {
     String text =
-        SamConfig.read(samConfig).in("recovery").withParameter("RetentionDays", RETENTION).text();
+        SamEnvironment.read(samConfig)
+            .forEnvironment("recovery")
+            .withParameter("RetentionDays", RETENTION)
+            .text();
     Files.writeString(samConfig, text.replaceAll("(?ms)^\\[default\\..*?(?=^\\[)", ""));
   }
 

@@ -43,7 +43,7 @@ final class RestoreTestIT {
     try (LocalCluster cluster = LocalCluster.start(1)) {
       admin.variables.putAll(cluster.variables());
       String receipt = admin.run("snapshot --json --cluster " + stack.name).assertExitCode(0).out();
-      key = Json.text(Json.object(receipt).orElseThrow(), "key").orElseThrow();
+      key = Json.text(Json.parseObject(receipt).orElseThrow(), "key").orElseThrow();
       job.input = String.join("\n", cluster.keys().unsealKeys());
     }
     Files.createSymbolicLink(folder.resolve("bao"), InstalledTools.openBao());
@@ -78,7 +78,7 @@ final class RestoreTestIT {
 
     Result test = job.run("open --record newest -- true");
 
-    test.assertExitCode(ExitCode.DAMAGED);
+    test.assertExitCode(ExitCode.PROBLEM_FOUND);
     assertThat(test.err()).contains("database/creds/app/1 (lease)", "result=failed");
     assertThat(test.err()).containsPattern("The newest snapshot is \\d+ days old");
   }

@@ -114,7 +114,7 @@ final class StackVersionIT {
   }
 
   private static void addAudit(StandInStack stack, Instant time, String version) {
-    String key = "%s/audit/%s-000.json".formatted(stack.name, SnapshotName.stamp(time));
+    String key = "%s/audit/%s-000.json".formatted(stack.name, SnapshotName.formatTime(time));
     String record = Json.of("finishedAt", time.toString(), "toolVersion", version).toString();
     LocalAws.shared().putObject(stack.name, key, record);
   }

@@ -25,7 +25,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
@@ -294,7 +294,8 @@ final class StatusIT {
   }
 
   private JsonObject loggedError(String column) {
-    JsonObject status = Json.object(cli.run("status --json").assertExitCode(1).out()).orElseThrow();
+    JsonObject status =
+        Json.parseObject(cli.run("status --json").assertExitCode(1).out()).orElseThrow();
     return Json.objects(status, "clusters")
         .getFirst()
         .getAsJsonObject(column)
@@ -424,7 +425,8 @@ final class StatusIT {
             stack.name,
             "RETENTION_DAYS",
             "2,14,60,400");
-    StorageSettings settings = StorageSettings.read(new Environment(variables, new Problems()));
+    StorageSettings settings =
+        StorageSettings.read(new Environment(variables, new InputProblems()));
     try (S3Client s3 = LocalAws.shared().s3At(cli.guard.proxy().address())) {
       new Audit(
               new SnapshotCatalog(new Bucket(s3, settings, now.plus(HOUR))),

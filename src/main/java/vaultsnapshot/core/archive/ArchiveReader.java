@@ -29,10 +29,10 @@ public final class ArchiveReader implements ArchiveContent {
   private final SnapshotMeta meta;
   private final Instant time;
   private final MemberContent state;
-  private final SealLayout seal = new SealLayout();
+  private final SealLayout sealLayout = new SealLayout();
   private Closeable ownedStream = () -> {};
   private long entries;
-  private LastingData lasting = new LastingData(0, 0);
+  private LongLivedSize longLivedSize = new LongLivedSize(0, 0);
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
@@ -46,14 +46,14 @@ public final class ArchiveReader implements ArchiveContent {
   }
 
   /** Opens an archive without verifying checksums. Closing the reader closes the stream. */
-  public static ArchiveReader owning(InputStream archive) throws IOException {
+  public static ArchiveReader openUnverified(InputStream archive) throws IOException {
     ArchiveReader reader = new ArchiveReader(archive);
     reader.ownedStream = archive;
     return reader;
   }
 
   /** Opens an archive for {@link ArchiveVerifier#unpack}. Never closes the stream. */
-  public static ArchiveReader hashing(InputStream archive) throws IOException {
+  public static ArchiveReader openForUnpacking(InputStream archive) throws IOException {
     return new ArchiveReader(new CompressedBytes(archive, (_, _) -> {}));
   }
 
@@ -91,7 +91,7 @@ public final class ArchiveReader implements ArchiveContent {
 
   @Override
   public Optional<byte[]> readEntry() throws IOException {
-    int length = EntryLimit.require(nextEntry());
+    int length = EntryLimit.requireWithinLimit(readNextEntryLength());
     return length == 0 ? Optional.empty() : Optional.of(state.read(length));
   }
 
@@ -110,40 +110,40 @@ public final class ArchiveReader implements ArchiveContent {
    * @param shownBytes the maximum number of bytes that {@code onEntry} receives from the start of
    *     each entry
    */
-  long countEntries(int shownBytes, EntryStart.Receiver onEntry) throws IOException {
-    EntryStart entry = new EntryStart(shownBytes);
-    long lastingEntries = 0;
-    long lastingBytes = 0;
+  long scanEntries(int shownBytes, EntryHead.Receiver onEntry) throws IOException {
+    EntryHead entry = new EntryHead(shownBytes);
+    long longLivedEntries = 0;
+    long longLivedBytes = 0;
     while (state.remaining() > 0) {
       long offset = state.sizeBytes() - state.remaining();
-      long length = nextEntry();
+      long length = readNextEntryLength();
       int shown = entry.read(state, length);
       if (!entry.isShortLived()) {
-        lastingEntries++;
-        lastingBytes += length;
+        longLivedEntries++;
+        longLivedBytes += length;
       }
-      seal.add(entry);
+      sealLayout.add(entry);
       onEntry.accept(entry, offset, length);
       state.skip(length - shown);
     }
-    lasting = new LastingData(lastingEntries, lastingBytes);
+    longLivedSize = new LongLivedSize(longLivedEntries, longLivedBytes);
     return entries;
   }
 
-  /** Returns the size of the snapshot's long-lived data. Call {@link #countEntries} first. */
-  LastingData lasting() {
-    return lasting;
+  /** Returns the size of the snapshot's long-lived data. Call {@link #scanEntries} first. */
+  LongLivedSize longLivedSize() {
+    return longLivedSize;
   }
 
-  /** Returns which seal records the snapshot contains. Call {@link #countEntries} first. */
-  SealLayout seal() {
-    return seal;
+  /** Returns which seal records the snapshot contains. Call {@link #scanEntries} first. */
+  SealLayout sealLayout() {
+    return sealLayout;
   }
 
   @Override
   public byte[] readSums() throws IOException {
     if (sums == null) {
-      members.close(state, STATE);
+      members.finishMember(state, STATE);
       sums = members.readSmall(SUMS);
     }
     return sums;
@@ -169,7 +169,7 @@ public final class ArchiveReader implements ArchiveContent {
   }
 
   /** Returns the length of the next entry, or 0 at the end of {@code state.bin}. */
-  private long nextEntry() throws IOException {
+  private long readNextEntryLength() throws IOException {
     if (state.remaining() == 0) {
       return 0;
     }

@@ -24,7 +24,7 @@ public final class ArchiveVerifier {
    * The most bytes of each storage entry that a callback receives, so that memory use stays
    * constant.
    */
-  static final int SHOWN_BYTES = 4 << 10;
+  static final int ENTRY_HEAD_BYTES = 4 << 10;
 
   private ArchiveVerifier() {}
 
@@ -34,7 +34,7 @@ public final class ArchiveVerifier {
    * @throws DamagedArchiveException if the archive is damaged
    */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, Cores.ONE, LastingData.START_BYTES, (_, _, _) -> {}, _ -> {});
+    return verify(archive, Cores.ONE, LongLivedSize.START_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**
@@ -49,7 +49,7 @@ public final class ArchiveVerifier {
     return verify(
         archive,
         Cores.SEVERAL,
-        SHOWN_BYTES,
+        ENTRY_HEAD_BYTES,
         (entry, _, _) ->
             onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()),
         _ -> {});
@@ -60,16 +60,20 @@ public final class ArchiveVerifier {
    * checksums to {@code seal}.
    */
   public static VerifiedSnapshot verify(
-      InputStream archive, Cores cores, SealEntries.Collector seal) throws IOException {
+      InputStream archive, Cores cores, SealFingerprint.Collector seal) throws IOException {
     return verify(
-        archive, cores, SHOWN_BYTES, (entry, _, _) -> seal.addEntry(entry), seal::addSealedSums);
+        archive,
+        cores,
+        ENTRY_HEAD_BYTES,
+        (entry, _, _) -> seal.addEntry(entry),
+        seal::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
       InputStream archive,
       Cores cores,
-      int shownBytes,
-      EntryStart.Receiver onEntry,
+      int entryHeadBytes,
+      EntryHead.Receiver onEntry,
       Consumer<byte[]> onSealedSums)
       throws IOException {
     Crc32c crc32c = new Crc32c();
@@ -84,7 +88,7 @@ public final class ArchiveVerifier {
               });
       try (ArchiveReader reader = new ArchiveReader(compressed)) {
         reader.hashStateWith(stateHash);
-        long entries = reader.countEntries(shownBytes, onEntry);
+        long entries = reader.scanEntries(entryHeadBytes, onEntry);
         List<String> unknown = verifyEnd(reader, onSealedSums);
         return new VerifiedSnapshot(
             compressed.sizeBytes(),
@@ -92,7 +96,7 @@ public final class ArchiveVerifier {
             crc32c.base64(),
             reader.meta(),
             entries,
-            reader.lasting(),
+            reader.longLivedSize(),
             unknown);
       }
     }
@@ -102,15 +106,15 @@ public final class ArchiveVerifier {
    * Verifies an archive on several cores, and copies its {@code state.bin} to {@code state}.
    * Returns descriptions of any unrecognized content.
    *
-   * @param reader a new reader from {@link ArchiveReader#hashing}
-   * @param shownBytes the most bytes that {@code onEntry} receives from the start of each entry
+   * @param reader a new reader from {@link ArchiveReader#openForUnpacking}
+   * @param entryHeadBytes the most bytes that {@code onEntry} receives from the start of each entry
    */
   public static List<String> unpack(
-      ArchiveReader reader, OutputStream state, int shownBytes, EntryStart.Receiver onEntry)
+      ArchiveReader reader, OutputStream state, int entryHeadBytes, EntryHead.Receiver onEntry)
       throws IOException {
     try (StreamHash hash = new StreamHash(Cores.SEVERAL, state)) {
       reader.hashStateWith(hash);
-      reader.countEntries(shownBytes, onEntry);
+      reader.scanEntries(entryHeadBytes, onEntry);
       return verifyEnd(reader, _ -> {});
     }
   }
@@ -127,13 +131,14 @@ public final class ArchiveVerifier {
     byte[] sealedSums = reader.readSealedSums();
     onSealedSums.accept(sealedSums);
     if (sealedSums.length == 0) {
-      throw DamagedArchiveException.brokenOff(
+      throw DamagedArchiveException.truncated(
           "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
     }
     TarReader members = reader.finishMembers();
-    List<String> unknown = new ArrayList<>(reader.seal().unknown().stream().toList());
-    unknown.addAll(members.unknown());
-    unknown.addAll(Sha256Sums.verify(sums, members.sha256()));
+    List<String> unknown =
+        new ArrayList<>(reader.sealLayout().describeIfUnsupported().stream().toList());
+    unknown.addAll(members.unknownMembers());
+    unknown.addAll(Sha256Sums.verify(sums, members.sha256ByMember()));
     reader.finish();
     if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
       unknown.add("meta.json Version " + reader.meta().version());

@@ -83,7 +83,7 @@ final class CompressedBytes {
   }
 
   private DamagedArchiveException endedEarly() {
-    return DamagedArchiveException.brokenOff(
+    return DamagedArchiveException.truncated(
         "the archive ended early, after %d bytes, in %s. It was truncated by the server, in transit, or while being copied"
             .formatted(sizeBytes, part));
   }

@@ -16,7 +16,7 @@ public final class DamagedArchiveException extends ExplainedException {
 
   private final String problem;
   private final boolean brokeOff;
-  private long completeBytes;
+  private long intactArchiveBytes;
 
   /** Creates a retryable exception, for damage that a new download might not have. */
   public DamagedArchiveException(String problem) {
@@ -39,7 +39,7 @@ public final class DamagedArchiveException extends ExplainedException {
    * Returns the exception for a file that can't be used but isn't necessarily damaged, such as a
    * file in another format or another cluster's snapshot. The message gets no "damaged" prefix.
    */
-  public static DamagedArchiveException ofOtherFile(String message) {
+  public static DamagedArchiveException unsuitableFile(String message) {
     return new DamagedArchiveException(message, false);
   }
 
@@ -58,12 +58,12 @@ public final class DamagedArchiveException extends ExplainedException {
    *
    * @param text the description of the damage, followed by advice for the user
    */
-  public static DamagedArchiveException ofRecords(String text) {
+  public static DamagedArchiveException withDamagedRecords(String text) {
     return new DamagedArchiveException(PREFIX + text, false);
   }
 
   /** Returns the exception for a truncated archive. */
-  static DamagedArchiveException brokenOff(String problem) {
+  static DamagedArchiveException truncated(String problem) {
     return new DamagedArchiveException(problem, "", true);
   }
 
@@ -72,12 +72,12 @@ public final class DamagedArchiveException extends ExplainedException {
    *
    * @param end the size of the intact archive, in bytes
    */
-  static DamagedArchiveException tooLong(long end) {
+  static DamagedArchiveException withTrailingBytes(long end) {
     DamagedArchiveException failure =
         new DamagedArchiveException(
             "it has trailing data, such as output from another program. Its first %1$d bytes are a complete snapshot, which you can extract with 'head -c %1$d'"
                 .formatted(end));
-    failure.completeBytes = end;
+    failure.intactArchiveBytes = end;
     return failure;
   }
 
@@ -85,20 +85,20 @@ public final class DamagedArchiveException extends ExplainedException {
    * Returns the size of the intact archive, if the file's only fault is that extra bytes follow the
    * archive.
    */
-  public OptionalLong completeBytes() {
-    return completeBytes > 0 ? OptionalLong.of(completeBytes) : OptionalLong.empty();
+  public OptionalLong intactArchiveBytes() {
+    return intactArchiveBytes > 0 ? OptionalLong.of(intactArchiveBytes) : OptionalLong.empty();
   }
 
   /**
    * Adapts this exception to a download from Vault: if the archive is truncated, adds a hint about
    * auto-unseal.
    */
-  public DamagedArchiveException inDownload() {
+  public DamagedArchiveException withDownloadHint() {
     return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
   /** Adds advice to the message if the archive is truncated. */
-  public DamagedArchiveException ifTruncated(String advice) {
+  public DamagedArchiveException withAdviceIfTruncated(String advice) {
     return brokeOff ? new DamagedArchiveException(problem, ". " + advice, true) : this;
   }
 
@@ -106,10 +106,10 @@ public final class DamagedArchiveException extends ExplainedException {
    * Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored
    * backups aren't affected.
    */
-  public ExplainedException ofRunningCluster() {
+  public ExplainedException rewordForLiveSnapshot() {
     return new ExplainedException(
         "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."
-            .formatted(inDownload().problem),
+            .formatted(withDownloadHint().problem),
         this);
   }
 }

@@ -17,7 +17,7 @@ public final class EntryLimit {
   private EntryLimit() {}
 
   /** Returns an entry's size as an int, or fails if the size exceeds the limit. */
-  public static int require(long bytes) throws ExplainedException {
+  public static int requireWithinLimit(long bytes) throws ExplainedException {
     if (bytes > MAX_BYTES) {
       throw new ExplainedException(
           String.format(

@@ -55,7 +55,7 @@ final class GzipContent implements AutoCloseable {
    */
   int take(long max) throws IOException {
     if (atEnd()) {
-      throw DamagedArchiveException.brokenOff(
+      throw DamagedArchiveException.truncated(
           "its content ended early, in %s, because the server stopped writing it. The server's log says why"
               .formatted(compressed.part()));
     }
@@ -89,7 +89,7 @@ final class GzipContent implements AutoCloseable {
     checkTrailerField("size", sizeBytes & 0xffff_ffffL);
     long end = compressed.usedBytes();
     if (compressed.read() >= 0) {
-      throw DamagedArchiveException.tooLong(end);
+      throw DamagedArchiveException.withTrailingBytes(end);
     }
   }
 

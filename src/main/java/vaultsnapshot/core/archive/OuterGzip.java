@@ -51,7 +51,7 @@ public final class OuterGzip extends BulkReadInputStream {
       PushbackInputStream whole = new PushbackInputStream(stored, START_BYTES);
       byte[] start = whole.readNBytes(START_BYTES);
       whole.unread(start);
-      return isIn(start) ? new OuterGzip(whole) : whole;
+      return isDoubleGzipped(start) ? new OuterGzip(whole) : whole;
     } catch (IOException failure) {
       stored.close();
       throw failure;
@@ -77,13 +77,13 @@ public final class OuterGzip extends BulkReadInputStream {
         HexFormat.of().formatHex(outer.sha256.digest()),
         outer.crc32c.base64(),
         inner.meta(),
-        inner.entries(),
-        inner.lasting(),
+        inner.entryCount(),
+        inner.longLivedSize(),
         inner.unknownContent());
   }
 
   /** Returns whether the file with these first bytes is a gzip file that contains another one. */
-  public static boolean isIn(byte[] start) {
+  public static boolean isDoubleGzipped(byte[] start) {
     byte[] content = gunzip(start);
     return content.length >= 2 && content[0] == 0x1f && content[1] == (byte) 0x8b;
   }
@@ -131,7 +131,7 @@ public final class OuterGzip extends BulkReadInputStream {
     } catch (DamagedArchiveException damaged) {
       // What precedes the extra bytes may be only a part of the snapshot, so don't call it
       // complete.
-      throw damaged.completeBytes().isPresent()
+      throw damaged.intactArchiveBytes().isPresent()
           ? new DamagedArchiveException(
               "other data follows its outer gzip layer. Unpack it with gunzip, and try the new file")
           : damaged;

@@ -34,7 +34,7 @@ public final class SealLayout {
     hasCore |= key.startsWith("core/");
     hasSeveralSeals |= key.startsWith(SEVERAL_SEALS);
     hasConfig |= key.equals(CONFIG);
-    hasRootKey |= key.equals(SealEntries.ROOT_KEY);
+    hasRootKey |= key.equals(SealFingerprint.ROOT_KEY);
     needsRootKey |= NEED_ROOT_KEY.contains(key);
   }
 
@@ -42,7 +42,7 @@ public final class SealLayout {
    * Notes an entry's storage key if it is under {@code core/}. Other keys aren't converted to
    * strings, because there can be millions.
    */
-  void add(EntryStart entry) {
+  void add(EntryHead entry) {
     if (entry.keyStartsWith(CORE)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));
     }
@@ -53,7 +53,7 @@ public final class SealLayout {
    * multi-seal layout is unsupported even if the single-seal records exist too, because those
    * records can be stale.
    */
-  public Optional<String> unknown() {
+  public Optional<String> describeIfUnsupported() {
     if (hasSeveralSeals) {
       return Optional.of("seal records in " + SEVERAL_SEALS);
     }
@@ -61,7 +61,7 @@ public final class SealLayout {
       return Optional.of("a seal without " + CONFIG);
     }
     return needsRootKey && !hasRootKey
-        ? Optional.of("a seal without " + SealEntries.ROOT_KEY)
+        ? Optional.of("a seal without " + SealFingerprint.ROOT_KEY)
         : Optional.empty();
   }
 }

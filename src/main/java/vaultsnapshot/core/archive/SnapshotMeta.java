@@ -27,11 +27,11 @@ public record SnapshotMeta(
    */
   static SnapshotMeta parse(String text) throws DamagedArchiveException {
     JsonObject json =
-        Json.object(text)
+        Json.parseObject(text)
             .orElseThrow(() -> new DamagedArchiveException("meta.json isn't a JSON object"));
     return new SnapshotMeta(
         number(json, "Version"),
-        Json.line(json, "ID")
+        Json.printableText(json, "ID")
             .orElseThrow(() ->
                 new DamagedArchiveException(
                     "its metadata is invalid (ID in meta.json isn't a string)")),
@@ -43,7 +43,7 @@ public record SnapshotMeta(
 
   private static Set<String> nodes(JsonObject json) {
     return Json.objects(Json.objectOrEmpty(json, "Configuration"), "Servers").stream()
-        .flatMap(server -> Json.line(server, "Address").stream())
+        .flatMap(server -> Json.printableText(server, "Address").stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -44,7 +44,7 @@ final class TarReader {
   private static final Pattern PAX_RECORD =
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
-  /** The members that every archive must have. {@link #unknown} reports other members. */
+  /** The members that every archive must have. {@link #unknownMembers} reports other members. */
   static final List<String> KNOWN =
       List.of(
           ArchiveReader.META, ArchiveReader.STATE, ArchiveReader.SUMS, ArchiveReader.SEALED_SUMS);
@@ -52,7 +52,7 @@ final class TarReader {
   private static final String END = "the tar end marker";
 
   private final GzipContent content;
-  private final Map<String, String> sha256 = new LinkedHashMap<>();
+  private final Map<String, String> sha256ByMember = new LinkedHashMap<>();
   private Instant time = Instant.EPOCH;
 
   TarReader(GzipContent content) {
@@ -61,14 +61,14 @@ final class TarReader {
 
   /**
    * Skips unknown members and opens the next known one, which must be {@code name}. Read it to its
-   * end, then call {@link #close}.
+   * end, then call {@link #finishMember}.
    */
   MemberContent open(String name) throws IOException {
     content.setPart(name);
     TarHeader header =
         nextKnown(name)
             .orElseThrow(() ->
-                DamagedArchiveException.brokenOff(
+                DamagedArchiveException.truncated(
                     "%s is missing, because the server stopped writing the snapshot. The server's log says why"
                         .formatted(name)));
     if (!header.name().equals(name)) {
@@ -90,17 +90,17 @@ final class TarReader {
   byte[] readSmall(String name) throws IOException {
     MemberContent member = open(name);
     byte[] bytes = readSmall(member, name);
-    close(member, name);
+    finishMember(member, name);
     return bytes;
   }
 
   /** Saves the member's hash and skips the zeros that fill its last block. */
-  void close(MemberContent member, String name) throws IOException {
+  void finishMember(MemberContent member, String name) throws IOException {
     skipPadding(member, name);
-    if (sha256.put(name, member.sha256()) != null) {
+    if (sha256ByMember.put(name, member.sha256()) != null) {
       throw new DamagedArchiveException("it contains the file '" + printable(name) + "' twice");
     }
-    if (sha256.size() > MAX_MEMBERS) {
+    if (sha256ByMember.size() > MAX_MEMBERS) {
       throw new DamagedArchiveException("it contains more than " + MAX_MEMBERS + " files");
     }
   }
@@ -128,13 +128,13 @@ final class TarReader {
   }
 
   /** Returns the SHA-256 of each member by its name. */
-  Map<String, String> sha256() {
-    return sha256;
+  Map<String, String> sha256ByMember() {
+    return sha256ByMember;
   }
 
   /** Returns a description of each unknown member. */
-  List<String> unknown() {
-    return sha256.keySet().stream()
+  List<String> unknownMembers() {
+    return sha256ByMember.keySet().stream()
         .filter(name -> !KNOWN.contains(name))
         .map(name -> "member " + printable(name))
         .toList();
@@ -164,7 +164,7 @@ final class TarReader {
       }
       MemberContent unknown = new MemberContent(content, header.sizeBytes());
       unknown.skip(unknown.remaining());
-      close(unknown, header.name());
+      finishMember(unknown, header.name());
     }
     return Optional.empty();
   }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param sha256 the archive's SHA-256 in lower-case hexadecimal
  * @param crc32c the archive's CRC32C in base64, as in S3's {@code ChecksumCRC32C}
  * @param meta the content of {@code meta.json}
- * @param entries the number of entries in {@code state.bin}
+ * @param entryCount the number of entries in {@code state.bin}
  * @param unknownContent descriptions of content that this program doesn't know, at most 20
  */
 public record VerifiedSnapshot(
@@ -17,6 +17,6 @@ public record VerifiedSnapshot(
     String sha256,
     String crc32c,
     SnapshotMeta meta,
-    long entries,
-    LastingData lasting,
+    long entryCount,
+    LongLivedSize longLivedSize,
     List<String> unknownContent) {}

@@ -25,7 +25,7 @@ public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
    * endpoints for the caller to apply. Otherwise, it returns no endpoints, and the SDK reads the
    * variables itself.
    */
-  public static AwsEndpoints takeOver(Environment environment) {
+  public static AwsEndpoints overrideSdkIfBlank(Environment environment) {
     if (Stream.of(ALL, S3, SECRETS_MANAGER)
         .noneMatch(name ->
             environment.variables().containsKey(name) && environment.text(name).isEmpty())) {

@@ -6,7 +6,7 @@ import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxyRoutes;
 import vaultsnapshot.core.config.ProxySettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /** Builds HTTP clients for the AWS SDK that follow the same proxy rules as the Vault client. */
 public final class AwsHttpClients {
@@ -24,7 +24,7 @@ public final class AwsHttpClients {
    * set.
    */
   static Apache5HttpClient.Builder builder(Map<String, String> variables) {
-    Environment environment = new Environment(variables, new Problems());
+    Environment environment = new Environment(variables, new InputProblems());
     ProxySettings http = ProxySettings.read(environment, "HTTP_PROXY");
     ProxySettings https = ProxySettings.read(environment);
     if (https.proxy().isEmpty()) {

@@ -27,7 +27,7 @@ public final class Backup {
    */
   public static final Duration MAX_RUN_TIME = Duration.ofHours(2);
 
-  private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
+  private static final Duration PREVIOUS_SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
   private final RunDependencies dependencies;
   private final Log log;
@@ -54,7 +54,7 @@ public final class Backup {
    */
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
-    Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
+    RunContext run = new RunContext(dependencies, request, deadline, cleanUpDeadline);
     RunState state = new RunState(run);
     try {
       RepeatedEvent repeated = new RepeatedEvent(run, state);
@@ -65,17 +65,17 @@ public final class Backup {
       tagOldSnapshots(run, state.stages());
       return earlier.get();
     } catch (IOException | RuntimeException failure) {
-      throw state.failure(failure);
+      throw state.toException(failure);
     } catch (InterruptedException interruption) {
-      throw state.interruption(interruption);
+      throw state.toInterruptedException(interruption);
     }
   }
 
-  private Receipt backUp(Run run, RunState state, RepeatedEvent repeated)
+  private Receipt backUp(RunContext run, RunState state, RepeatedEvent repeated)
       throws IOException, InterruptedException {
     StageTimer stages = state.stages();
     Optional<BucketObject> previous =
-        stages.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
+        stages.callStage(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
     ClusterSecret secret = readCredentials(run, stages);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       Transfer transfer = new Transfer(run, state, vault, secret.login(), previous);
@@ -85,21 +85,22 @@ public final class Backup {
     }
   }
 
-  private ClusterSecret readCredentials(Run run, StageTimer stages)
+  private ClusterSecret readCredentials(RunContext run, StageTimer stages)
       throws IOException, InterruptedException {
     ClusterSecret secret =
-        stages.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
+        stages.callStage(
+            BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
     secret.warning().ifPresent(log::warn);
-    secret.unused().caWarnings().forEach(log::warn);
+    secret.ignoredSettings().caWarnings().forEach(log::warn);
     return secret;
   }
 
-  private Receipt writeReceipt(Run run, RunState state, CommittedSnapshot snapshot)
+  private Receipt writeReceipt(RunContext run, RunState state, CommittedSnapshot snapshot)
       throws IOException, InterruptedException {
     ReceiptWriter receipts = new ReceiptWriter(run, state, run.name());
-    Receipt receipt = state.stages().time(BackupStage.RECEIPT, () -> receipts.write(snapshot));
+    Receipt receipt = state.stages().callStage(BackupStage.RECEIPT, () -> receipts.write(snapshot));
     state.record(RunState.Stored.WITH_RECEIPT);
-    warnings.aboutChanges(receipt);
+    warnings.warnOfUnknownContentOrClusterChange(receipt);
     return receipt;
   }
 
@@ -107,10 +108,10 @@ public final class Backup {
    * Finds the newest stored snapshot, which is needed to detect a rebuilt or different cluster. The
    * backup succeeds even if this lookup fails.
    */
-  private Optional<BucketObject> findPreviousSnapshot(Run run) throws InterruptedException {
-    Instant limit = run.now().plus(MAX_COMPARISON_TIME);
+  private Optional<BucketObject> findPreviousSnapshot(RunContext run) throws InterruptedException {
+    Instant limit = run.now().plus(PREVIOUS_SNAPSHOT_TIMEOUT);
     SnapshotCatalog catalog =
-        run.catalog().until(limit.isBefore(run.deadline()) ? limit : run.deadline());
+        run.catalog().withDeadline(limit.isBefore(run.deadline()) ? limit : run.deadline());
     try {
       List<ListedSnapshot> snapshots = catalog.list();
       return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());
@@ -121,7 +122,7 @@ public final class Backup {
   }
 
   /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
-  private void tagOldSnapshots(Run run, StageTimer stages) throws InterruptedException {
+  private void tagOldSnapshots(RunContext run, StageTimer stages) throws InterruptedException {
     if (dependencies.settings().samLocal()) {
       log.info("A local run lets no snapshots expire.");
       return;
@@ -131,7 +132,8 @@ public final class Backup {
     }
     try {
       int tagged =
-          stages.time(BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagDue());
+          stages.callStage(
+              BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagExpired());
       if (tagged > 0) {
         log.info("Old snapshots tagged, so that they expire", field("count", tagged));
       }

@@ -40,6 +40,6 @@ enum BackupStage {
   RETENTION;
 
   String label() {
-    return RecordJson.label(this);
+    return RecordJson.jsonName(this);
   }
 }

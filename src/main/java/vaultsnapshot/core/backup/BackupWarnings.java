@@ -65,7 +65,7 @@ record BackupWarnings(Log log) {
         field("reason", reason));
   }
 
-  void aboutChanges(Receipt receipt) {
+  void warnOfUnknownContentOrClusterChange(Receipt receipt) {
     List<String> unknownContent = receipt.content().unknownContent();
     if (!unknownContent.isEmpty()) {
       log.warn(

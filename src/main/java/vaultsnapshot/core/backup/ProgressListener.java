@@ -17,13 +17,13 @@ public interface ProgressListener {
    * @param stage the name of the stage, as in the log
    * @param sizeBytes the total size; empty for downloads from Vault, which doesn't send a size
    */
-  void reached(String stage, long bytes, Optional<Long> sizeBytes);
+  void onProgress(String stage, long bytes, Optional<Long> sizeBytes);
 
   /**
    * Returns a callback that takes the bytes done so far, and reports them for one stage of known
    * size.
    */
   default LongConsumer forStage(String stage, long sizeBytes) {
-    return bytes -> reached(stage, bytes, Optional.of(sizeBytes));
+    return bytes -> onProgress(stage, bytes, Optional.of(sizeBytes));
   }
 }

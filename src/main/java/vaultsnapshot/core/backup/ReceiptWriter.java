@@ -13,10 +13,10 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(Run run, RunState state, SnapshotName name) {
+record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   /**
    * The delay between checks for a missing receipt. Another run may have stored the snapshot just
    * now, and may still be writing its receipt.
@@ -35,16 +35,16 @@ record ReceiptWriter(Run run, RunState state, SnapshotName name) {
             state.attempts(),
             state.revocation().flatMap(ReceiptWriter::tokenRevoked),
             state.stages().durations());
-    put(receipt, run.catalog().until(run.cleanUpDeadline()));
+    put(receipt, run.catalog().withDeadline(run.cleanUpDeadline()));
     return receipt;
   }
 
   /** Returns the receipt's field, which is absent if there was no token to revoke. */
-  private static Optional<Boolean> tokenRevoked(RevocationResult revocation) {
+  private static Optional<Boolean> tokenRevoked(SessionEndResult revocation) {
     return switch (revocation) {
-      case RevocationResult.Revoked _ -> Optional.of(true);
-      case RevocationResult.Failed _ -> Optional.of(false);
-      case RevocationResult.NotNeeded _, RevocationResult.NotRenewed _ -> Optional.empty();
+      case SessionEndResult.Revoked _ -> Optional.of(true);
+      case SessionEndResult.Failed _ -> Optional.of(false);
+      case SessionEndResult.NotNeeded _, SessionEndResult.NotRenewed _ -> Optional.empty();
     };
   }
 
@@ -83,7 +83,7 @@ record ReceiptWriter(Run run, RunState state, SnapshotName name) {
     }
   }
 
-  private ExplainedException deleted() {
+  private ExplainedException deletedSnapshotError() {
     state.record(RunState.Stored.UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
@@ -92,12 +92,13 @@ record ReceiptWriter(Run run, RunState state, SnapshotName name) {
 
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
-    BucketObject version = catalog.find(name).orElseThrow(() -> deleted());
+    BucketObject version = catalog.find(name).orElseThrow(() -> deletedSnapshotError());
     LongConsumer onBytes =
         run.dependencies().progress().forStage(BackupStage.READ_BACK.label(), version.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
-      snapshot = state.stages().time(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
+      snapshot =
+          state.stages().callStage(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
     } catch (DamagedArchiveException damaged) {
       state.record(RunState.Stored.UNUSABLE);
       throw new ExplainedException(

@@ -18,24 +18,24 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  * snapshot may already be stored. The backup then returns that snapshot's receipt.
  */
 final class RepeatedEvent {
-  private final Run run;
+  private final RunContext run;
   private final RunState state;
 
   /** The object that {@link #findEarlierAttempt} found under this run's S3 key. */
   private Optional<BucketObject> stored = Optional.empty();
 
-  RepeatedEvent(Run run, RunState state) {
+  RepeatedEvent(RunContext run, RunState state) {
     this.run = run;
     this.state = state;
   }
 
   /** Returns the receipt of an earlier attempt at this backup, without contacting Vault. */
   Optional<Receipt> findEarlierAttempt() throws IOException, InterruptedException {
-    SnapshotName named = run.oldEvent().orElse(run.name());
-    if (state.stages().time(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named))) {
+    SnapshotName named = run.nameAtOldEventTime().orElse(run.name());
+    if (state.stages().callStage(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named))) {
       return Optional.of(useExisting(named));
     }
-    stored = state.stages().time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
+    stored = state.stages().callStage(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
     return stored.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))
@@ -67,7 +67,7 @@ final class RepeatedEvent {
   private boolean needsOnlyAReceipt(SnapshotName named) throws IOException, InterruptedException {
     return Duration.between(named.scheduledAt(), run.now()).compareTo(Backup.MAX_RUN_TIME) > 0
         && run.catalog().find(named).isPresent()
-        && run.catalog().bucket().text(named.receiptKey()).isEmpty();
+        && run.catalog().bucket().readText(named.receiptKey()).isEmpty();
   }
 
   /**
@@ -76,7 +76,8 @@ final class RepeatedEvent {
    */
   private Receipt useExistingOfThisCluster(BucketObject existing, VaultClient vault)
       throws IOException, InterruptedException {
-    ActiveNode node = state.stages().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    ActiveNode node =
+        state.stages().callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
       state.record(RunState.Stored.UNUSABLE);
       throw new ExplainedException(
@@ -93,6 +94,6 @@ final class RepeatedEvent {
   private Receipt useExisting(SnapshotName name) throws IOException, InterruptedException {
     state.record(RunState.Stored.EXISTING);
     ReceiptWriter receipts = new ReceiptWriter(run, state, name);
-    return state.stages().time(BackupStage.RECEIPT, receipts::findOrRebuild);
+    return state.stages().callStage(BackupStage.RECEIPT, receipts::findOrRebuild);
   }
 }

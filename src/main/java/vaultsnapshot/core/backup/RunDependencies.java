@@ -56,7 +56,7 @@ public record RunDependencies(
             secret.settings(settings.vaultAddresses(), settings.proxy()),
             AwsIamLoginRequest.withDefaultCredentials(clock),
             deadline)
-        .with(RateLimitWait.upTo(QUOTA_WAIT));
+        .withRateLimitWait(RateLimitWait.upTo(QUOTA_WAIT));
   }
 
   /**

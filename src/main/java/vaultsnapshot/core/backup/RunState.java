@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Retries;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** How far one backup has come. Its receipt reports that, or else its error message. */
 final class RunState {
   private final StageTimer stages;
   private final Retries transferAttempts;
   private Stored stored = Stored.NOTHING;
-  private Optional<RevocationResult> revocation = Optional.empty();
+  private Optional<SessionEndResult> revocation = Optional.empty();
 
   /** What this run has stored in the S3 bucket so far, as an error message reports it. */
   enum Stored {
@@ -39,7 +39,7 @@ final class RunState {
     }
   }
 
-  RunState(Run run) {
+  RunState(RunContext run) {
     RunDependencies dependencies = run.dependencies();
     stages = new StageTimer(dependencies.clock(), dependencies.log());
     transferAttempts =
@@ -63,7 +63,7 @@ final class RunState {
    * Runs the transfer, or one phase of it, with retries. All phases share one attempt counter,
    * which the receipt reports.
    */
-  <T> T attempt(Task<T> transfer) throws IOException, InterruptedException {
+  <T> T runWithRetries(Task<T> transfer) throws IOException, InterruptedException {
     return transferAttempts.run(transfer);
   }
 
@@ -71,22 +71,22 @@ final class RunState {
     return transferAttempts.attempts();
   }
 
-  void recordRevocation(RevocationResult result) {
+  void recordRevocation(SessionEndResult result) {
     revocation = Optional.of(result);
   }
 
   /** Returns how the Vault session ended; empty until it has. */
-  Optional<RevocationResult> revocation() {
+  Optional<SessionEndResult> revocation() {
     return revocation;
   }
 
   /** Returns an exception that says what failed and what is stored now. */
-  BackupException failure(Exception cause) {
+  BackupException toException(Exception cause) {
     return new BackupException(stages.stage().label(), describe(), cause);
   }
 
   /** Returns an exception that says what was interrupted and what is stored now. */
-  InterruptedException interruption(InterruptedException cause) {
+  InterruptedException toInterruptedException(InterruptedException cause) {
     InterruptedException explained =
         new InterruptedException(
             "The backup was interrupted in stage '%s'. %s"

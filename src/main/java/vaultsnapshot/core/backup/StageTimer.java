@@ -29,7 +29,7 @@ final class StageTimer {
   }
 
   /** Runs a stage, and returns its result. */
-  <T> T time(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
+  <T> T callStage(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
     Optional<BackupStage> outer = enter(newStage);
     Instant start = clock.instant();
     T result;
@@ -43,7 +43,7 @@ final class StageTimer {
   }
 
   /** Runs a stage that has no result. */
-  void run(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
+  void runStage(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
     Optional<BackupStage> outer = enter(newStage);
     Instant start = clock.instant();
     try {

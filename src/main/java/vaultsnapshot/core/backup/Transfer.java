@@ -25,7 +25,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
@@ -36,7 +36,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * <p>The Vault token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
  */
 final class Transfer {
-  private final Run run;
+  private final RunContext run;
   private final RunState state;
   private final StageTimer stages;
   private final VaultClient vault;
@@ -55,7 +55,11 @@ final class Transfer {
    * @param previous the newest snapshot in the bucket
    */
   Transfer(
-      Run run, RunState state, VaultClient vault, Login login, Optional<BucketObject> previous) {
+      RunContext run,
+      RunState state,
+      VaultClient vault,
+      Login login,
+      Optional<BucketObject> previous) {
     this.run = run;
     this.state = state;
     this.stages = state.stages();
@@ -68,7 +72,7 @@ final class Transfer {
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
       return switch (run.dependencies().settings().staging()) {
-        case STREAM -> state.attempt(this::stream);
+        case STREAM -> state.runWithRetries(this::stream);
         case TMP -> transferThroughFile();
       };
     } finally {
@@ -93,7 +97,7 @@ final class Transfer {
   private VerifiedSnapshot verifyAndUpload(Download download, SnapshotUpload upload)
       throws IOException, InterruptedException {
     VerifiedSnapshot verified =
-        ArchiveVerifier.verify(new CopyingInputStream(read(download), upload));
+        ArchiveVerifier.verify(new CopyingInputStream(bodyWithProgress(download), upload));
     upload.sendRemainingParts();
     return verified;
   }
@@ -101,9 +105,9 @@ final class Transfer {
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
-      StagedSnapshot staged = state.attempt(() -> downloadTo(file));
-      stages.run(BackupStage.REVOKE, this::endSession);
-      return state.attempt(() -> uploadFile(staged));
+      StagedSnapshot staged = state.runWithRetries(() -> downloadTo(file));
+      stages.runStage(BackupStage.REVOKE, this::endSession);
+      return state.runWithRetries(() -> uploadFile(staged));
     }
   }
 
@@ -111,7 +115,10 @@ final class Transfer {
     file.clear();
     Download download = startDownload();
     try (download) {
-      runStage(BackupStage.DOWNLOAD, () -> read(download).transferTo(file), download.body()::abort);
+      runStage(
+          BackupStage.DOWNLOAD,
+          () -> bodyWithProgress(download).transferTo(file),
+          download.body()::abort);
     }
     // Verify only after the download. Doing both at once would slow the download, and keep Vault
     // busy for longer.
@@ -147,25 +154,28 @@ final class Transfer {
       return;
     }
     BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
-    RevocationResult revocation = session.get().until(run.revocationDeadline()).end();
+    SessionEndResult revocation = session.get().withDeadline(run.revocationDeadline()).end();
     state.recordRevocation(revocation);
     switch (revocation) {
-      case RevocationResult.Revoked _, RevocationResult.NotNeeded _ -> {}
-      case RevocationResult.Failed failed -> warnings.tokenNotRevoked(failed.reason());
-      case RevocationResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
+      case SessionEndResult.Revoked _, SessionEndResult.NotNeeded _ -> {}
+      case SessionEndResult.Failed failed -> warnings.tokenNotRevoked(failed.reason());
+      case SessionEndResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
     }
     session = Optional.empty();
   }
 
   private Download startDownload() throws IOException, InterruptedException {
-    ActiveNode found = stages.time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    ActiveNode found = stages.callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     VaultSession open =
-        stages.time(
-            BackupStage.LOGIN, () -> session.isPresent() ? session.get().at(found) : logIn(found));
+        stages.callStage(
+            BackupStage.LOGIN,
+            () -> session.isPresent() ? session.get().withActiveNode(found) : logIn(found));
     session = Optional.of(open);
-    ActiveNode node = stages.time(BackupStage.RAFT_INDEX, () -> vault.refreshRaftIndex(found));
+    ActiveNode node =
+        stages.callStage(BackupStage.RAFT_INDEX, () -> vault.requireStillActive(found));
     Instant takenAt = run.now();
-    SnapshotDownload body = stages.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
+    SnapshotDownload body =
+        stages.callStage(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
   }
 
@@ -173,7 +183,7 @@ final class Transfer {
     try {
       return run.dependencies().logIn(vault, node, login);
     } catch (VaultException failure) {
-      throw ChangedCluster.explain(failure, node, previous).orElse(failure);
+      throw ChangedClusterAdvice.explain(failure, node, previous).orElse(failure);
     }
   }
 
@@ -184,7 +194,7 @@ final class Transfer {
     } catch (VaultException.PermissionDenied denied) {
       // A stored token needs no login, so this is the first request that can refuse it.
       throw open.token().kind() == VaultToken.Kind.STORED
-          ? ChangedCluster.explain(denied, open.node(), previous).orElse(denied)
+          ? ChangedClusterAdvice.explain(denied, open.node(), previous).orElse(denied)
           : denied;
     }
   }
@@ -212,7 +222,7 @@ final class Transfer {
       throws IOException, InterruptedException {
     try {
       BucketObject stored =
-          stages.time(
+          stages.callStage(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
       state.record(RunState.Stored.COMMITTED);
@@ -231,13 +241,13 @@ final class Transfer {
   private <T> T runStage(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
-      return stages.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+      return stages.callStage(stage, () -> BoundedCall.run(call, run.deadline(), abort));
     } catch (DamagedArchiveException damaged) {
-      throw damaged.inDownload();
+      throw damaged.withDownloadHint();
     }
   }
 
-  private InputStream read(Download download) {
+  private InputStream bodyWithProgress(Download download) {
     return withProgress(download.body(), Optional.empty());
   }
 
@@ -248,7 +258,7 @@ final class Transfer {
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
     String stage = stages.stage().label();
     ProgressListener listener = run.dependencies().progress();
-    return new ProgressInputStream(stream, bytes -> listener.reached(stage, bytes, sizeBytes));
+    return new ProgressInputStream(stream, bytes -> listener.onProgress(stage, bytes, sizeBytes));
   }
 
   /**

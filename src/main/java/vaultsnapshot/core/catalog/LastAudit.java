@@ -20,9 +20,9 @@ import vaultsnapshot.core.text.RecordJson;
  */
 public record LastAudit(
     Instant finishedAt,
-    List<Reading> snapshots,
+    List<SnapshotVerdict> snapshots,
     List<String> problems,
-    Optional<ReplicaCopy> copy,
+    Optional<ReplicationStatus> copy,
     Optional<String> toolVersion) {
   /**
    * The size limit for reading an audit record. With 100,000 snapshots, a record has about 15 MB.
@@ -48,20 +48,20 @@ public record LastAudit(
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param defect the problem that an audit found with the snapshot, if any
    */
-  public record Reading(String key, Instant storedAt, Optional<String> defect) {}
+  public record SnapshotVerdict(String key, Instant storedAt, Optional<String> defect) {}
 
   /** Reads the newest audit record from S3. Returns nothing if no audit has stored a record. */
-  public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing folder)
+  public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing listing)
       throws IOException, InterruptedException {
-    List<String> keys = folder.auditRecords();
+    List<String> keys = listing.auditRecords();
     // The object dated 1970 isn't a record. It only marks that this prefix has had audit records.
     if (keys.isEmpty() || keys.getLast().equals(catalog.auditRecordKey(Instant.EPOCH))) {
       return Optional.empty();
     }
     String key = keys.getLast();
-    String text = catalog.bucket().text(key, MAX_BYTES).orElse("");
+    String text = catalog.bucket().readText(key, MAX_BYTES).orElse("");
     try {
-      return Optional.of(RecordJson.read(Json.object(text).orElseThrow(), LastAudit.class));
+      return Optional.of(RecordJson.read(Json.parseObject(text).orElseThrow(), LastAudit.class));
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new ExplainedException(
           "The backup audit's result file %s is damaged. Audits still run and alert, but save no result until this file is seven days old. If this error repeats and you don't want to wait, delete the file."
@@ -71,7 +71,7 @@ public record LastAudit(
   }
 
   /** Returns whether a defect still holds after a later read has failed. */
-  public static boolean isLasting(String defect) {
+  public static boolean isPermanentDefect(String defect) {
     return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED);
   }
 
@@ -86,8 +86,8 @@ public record LastAudit(
    * Returns a short reason if the backup audit found this snapshot damaged or moved, or couldn't
    * read it.
    */
-  public Optional<String> objectionTo(ListedSnapshot listed) {
-    for (Reading reading : snapshots) {
+  public Optional<String> summarizeDefectOf(ListedSnapshot listed) {
+    for (SnapshotVerdict reading : snapshots) {
       if (reading.key().equals(listed.name().key())
           && reading.storedAt().equals(listed.storedAt())) {
         String defect = reading.defect().orElse("");

@@ -33,13 +33,13 @@ public record ListedSnapshot(
    * readable: see {@link #whyNotReadable}.
    */
   public boolean isArchived() {
-    return BucketObject.ARCHIVES.contains(storageClass);
+    return BucketObject.ARCHIVE_STORAGE_CLASSES.contains(storageClass);
   }
 
   /** Returns true if the listing alone proves that the snapshot was taken before {@code time}. */
   public boolean wasTakenBefore(Instant time) {
     return storedAt.plus(EventReader.FUTURE_TOLERANCE).isBefore(time)
-        || name.scheduledAt().plus(EventReader.MAX_DELAY).isBefore(time);
+        || name.scheduledAt().plus(EventReader.MAX_EVENT_AGE).isBefore(time);
   }
 
   /**

@@ -75,7 +75,7 @@ public final class ObjectMetadata {
         .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
-    metadata.put(TAKEN_BY, RecordJson.label(takenBy));
+    metadata.put(TAKEN_BY, RecordJson.jsonName(takenBy));
     days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
     // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
@@ -87,7 +87,7 @@ public final class ObjectMetadata {
    * that.
    */
   static Optional<Boolean> isFromFunction(BucketObject stored) {
-    return text(stored, TAKEN_BY).map(RecordJson.label(TakenBy.FUNCTION)::equals);
+    return text(stored, TAKEN_BY).map(RecordJson.jsonName(TakenBy.FUNCTION)::equals);
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */
@@ -99,7 +99,7 @@ public final class ObjectMetadata {
    * Returns whether the backup that took this snapshot recorded a different or rebuilt cluster
    * since the previous snapshot.
    */
-  static boolean afterChange(BucketObject stored) {
+  static boolean recordsClusterChange(BucketObject stored) {
     return text(stored, CLUSTER_CHANGE).isPresent();
   }
 
@@ -108,7 +108,7 @@ public final class ObjectMetadata {
    * after a rebuild. Compares their cluster IDs and Raft indexes, because the newer snapshot lacks
    * the cluster-change metadata if its backup couldn't read the older snapshot.
    */
-  static boolean showChange(BucketObject older, BucketObject newer) {
+  static boolean clusterChangedBetween(BucketObject older, BucketObject newer) {
     // Compare in the order in which the snapshots were taken. If Lambda delivered an event late,
     // the snapshot with the earlier name has the later data.
     boolean late = takenAt(older).flatMap(time -> takenAt(newer).map(time::isAfter)).orElse(false);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.core.archive.LastingData;
+import vaultsnapshot.core.archive.LongLivedSize;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.Version;
@@ -114,7 +114,7 @@ public record Receipt(
       long raftTerm,
       Optional<Boolean> fresh,
       long entries,
-      Optional<LastingData> lasting,
+      Optional<LongLivedSize> lasting,
       List<String> unknownContent) {}
 
   /**
@@ -159,8 +159,8 @@ public record Receipt(
             snapshot.meta().term(),
             ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)
                 .map(applied -> snapshot.meta().index() >= applied),
-            snapshot.entries(),
-            Optional.of(snapshot.lasting()),
+            snapshot.entryCount(),
+            Optional.of(snapshot.longLivedSize()),
             snapshot.unknownContent()),
         ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
@@ -178,8 +178,8 @@ public record Receipt(
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
-      LastingData before = previous.content.lasting.get();
-      LastingData now = content.lasting.get();
+      LongLivedSize before = previous.content.lasting.get();
+      LongLivedSize now = content.lasting.get();
       return Math.max(
           dropPercent(before.bytes(), now.bytes()), dropPercent(before.entries(), now.entries()));
     }
@@ -207,7 +207,7 @@ public record Receipt(
    */
   public String toJson() {
     JsonObject json = new JsonObject();
-    for (Map.Entry<String, JsonElement> field : RecordJson.tree(this).entrySet()) {
+    for (Map.Entry<String, JsonElement> field : RecordJson.toObject(this).entrySet()) {
       if (field.getValue() instanceof JsonObject part) {
         part.entrySet().forEach(each -> json.add(each.getKey(), each.getValue()));
       } else {
@@ -219,7 +219,7 @@ public record Receipt(
       ordered.add(name, json.remove(name));
     }
     json.asMap().forEach(ordered::add);
-    return RecordJson.print(ordered);
+    return RecordJson.format(ordered);
   }
 
   /**
@@ -230,7 +230,8 @@ public record Receipt(
    *     type
    */
   public static Receipt fromJson(String subject, String text) throws InvalidInputException {
-    JsonObject json = Json.object(text).orElseThrow(() -> invalid(subject, "isn't a JSON object"));
+    JsonObject json =
+        Json.parseObject(text).orElseThrow(() -> invalid(subject, "isn't a JSON object"));
     JsonObject parts = json.deepCopy();
     for (String part : List.of("run", "cluster", "object", "content")) {
       parts.add(part, json);

@@ -11,6 +11,6 @@ public enum ReceiptStatus {
 
   /** Returns the status as in the JSON, such as {@code already-stored}. */
   public String label() {
-    return RecordJson.label(this);
+    return RecordJson.jsonName(this);
   }
 }

@@ -35,13 +35,14 @@ public final class Retention {
    * @param isLongTerm whether this is a daily, weekly or monthly snapshot. Its {@code tier} can
    *     still be hourly, if that period ends later
    */
-  public record Stay(
-      ListedSnapshot snapshot, Optional<Tier> tier, Instant end, boolean isLongTerm) {
-    static Stay forDays(ListedSnapshot snapshot, Tier tier, Instant start, RetentionDays days) {
+  public record RetentionPeriod(
+      ListedSnapshot snapshot, Optional<RetentionTier> tier, Instant end, boolean isLongTerm) {
+    static RetentionPeriod forDays(
+        ListedSnapshot snapshot, RetentionTier tier, Instant start, RetentionDays days) {
       // Never start the period before the snapshot was stored. That can be hours after the time in
       // its name, because Lambda can deliver an event late.
       Instant first = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
-      return new Stay(
+      return new RetentionPeriod(
           snapshot, Optional.of(tier), first.plus(Duration.ofDays(tier.days(days))), false);
     }
 
@@ -53,12 +54,12 @@ public final class Retention {
      * Extends the retention to the longest tier's period. This is for a snapshot whose data no
      * later snapshot contains, such as the last one before a restore or rebuild.
      */
-    Stay atLeastLongest(RetentionDays days) {
+    RetentionPeriod extendedToLongestTier(RetentionDays days) {
       return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
     }
 
-    Stay atLeast(Instant other) {
-      return other.isAfter(end) ? new Stay(snapshot, tier, other, isLongTerm) : this;
+    RetentionPeriod atLeast(Instant other) {
+      return other.isAfter(end) ? new RetentionPeriod(snapshot, tier, other, isLongTerm) : this;
     }
 
     /**
@@ -67,11 +68,11 @@ public final class Retention {
      * the rule's expiration days.
      */
     public String expiryTag() {
-      return (name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
+      return (name().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
     }
 
     /** Returns whether {@code tag} is the retention tag that makes S3 delete this snapshot. */
-    public boolean expiresWith(Optional<String> tag) {
+    public boolean isExpiredByTag(Optional<String> tag) {
       return tag.equals(Optional.of(expiryTag()));
     }
   }
@@ -81,69 +82,77 @@ public final class Retention {
    *
    * @param snapshots all snapshots of the cluster
    */
-  public static List<Stay> of(Collection<ListedSnapshot> snapshots, RetentionDays days) {
-    return exceptNewest(snapshots, days, NEWEST_COUNT);
+  public static List<RetentionPeriod> periodsOf(
+      Collection<ListedSnapshot> snapshots, RetentionDays days) {
+    return computePeriods(snapshots, days, NEWEST_COUNT);
   }
 
   /** Returns the shortest period that each snapshot gets, even once it isn't among the newest. */
-  public static List<Stay> atLeast(Collection<ListedSnapshot> snapshots, RetentionDays days) {
-    return exceptNewest(snapshots, days, 0);
+  public static List<RetentionPeriod> minimumPeriodsOf(
+      Collection<ListedSnapshot> snapshots, RetentionDays days) {
+    return computePeriods(snapshots, days, 0);
   }
 
-  private static List<Stay> exceptNewest(
+  private static List<RetentionPeriod> computePeriods(
       Collection<ListedSnapshot> snapshots, RetentionDays days, int newestCount) {
-    List<Stay> stays = new ArrayList<>();
+    List<RetentionPeriod> periods = new ArrayList<>();
     for (boolean manual : List.of(false, true)) {
       List<ListedSnapshot> oldestFirst =
           snapshots.stream()
-              .filter(listed -> listed.name().manual() == manual)
+              .filter(listed -> listed.name().isManual() == manual)
               .sorted(Comparator.comparing(ListedSnapshot::name, SnapshotName.OLDEST_FIRST))
               .toList();
       for (int i = 0; i < oldestFirst.size(); i++) {
         ListedSnapshot snapshot = oldestFirst.get(i);
         if (i >= oldestFirst.size() - newestCount) {
-          stays.add(new Stay(snapshot, Optional.empty(), Instant.MAX, false));
+          periods.add(new RetentionPeriod(snapshot, Optional.empty(), Instant.MAX, false));
         } else if (manual) {
-          Stay stay = Stay.forDays(snapshot, Tier.MANUAL, snapshot.storedAt(), days);
+          RetentionPeriod period =
+              RetentionPeriod.forDays(snapshot, RetentionTier.MANUAL, snapshot.storedAt(), days);
           // Keep a pre-restore backup for the longest period, because it is the only copy of the
           // data that the restore replaced.
-          stays.add(snapshot.name().beforeRestore() ? stay.atLeastLongest(days) : stay);
+          periods.add(
+              snapshot.name().isPreRestoreBackup() ? period.extendedToLongestTier(days) : period);
         } else {
-          LocalDate dayBefore = i == 0 ? LocalDate.MIN : day(oldestFirst.get(i - 1), 0);
-          stays.add(
-              scheduled(
-                  dayBefore,
+          LocalDate previousSnapshotDay = i == 0 ? LocalDate.MIN : day(oldestFirst.get(i - 1), 0);
+          periods.add(
+              periodOfScheduled(
+                  previousSnapshotDay,
                   snapshot,
                   oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1)),
                   days));
         }
       }
     }
-    return stays;
+    return periods;
   }
 
   /**
    * Returns a scheduled snapshot's retention period, which is the longest among the tiers that the
    * snapshot qualifies for.
    *
-   * @param dayBefore the UTC date of the previous scheduled snapshot
+   * @param previousSnapshotDay the UTC date of the previous scheduled snapshot
    * @param next the next scheduled snapshot
    */
-  private static Stay scheduled(
-      LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
+  private static RetentionPeriod periodOfScheduled(
+      LocalDate previousSnapshotDay,
+      ListedSnapshot snapshot,
+      ListedSnapshot next,
+      RetentionDays days) {
     // Count the hourly tier's period from when the next snapshot was stored, because until then
     // this snapshot was the latest backup.
-    Stay hourly = Stay.forDays(snapshot, Tier.HOURLY, next.storedAt(), days);
-    List<Stay> longTerm =
-        Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
+    RetentionPeriod hourly =
+        RetentionPeriod.forDays(snapshot, RetentionTier.HOURLY, next.storedAt(), days);
+    List<RetentionPeriod> longTerm =
+        Stream.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)
             .flatMap(tier ->
-                represented(tier, dayBefore, snapshot, next).stream()
-                    .map(start -> Stay.forDays(snapshot, tier, start, days)))
+                periodStartInTier(tier, previousSnapshotDay, snapshot, next).stream()
+                    .map(start -> RetentionPeriod.forDays(snapshot, tier, start, days)))
             .toList();
-    Stay longest =
+    RetentionPeriod longest =
         longTerm.stream()
             .reduce(hourly, (one, other) -> other.end().isBefore(one.end()) ? one : other);
-    return new Stay(snapshot, longest.tier(), longest.end(), !longTerm.isEmpty());
+    return new RetentionPeriod(snapshot, longest.tier(), longest.end(), !longTerm.isEmpty());
   }
 
   /**
@@ -152,16 +161,19 @@ public final class Retention {
    * substitute for later days, weeks or months that began without a snapshot, the period starts
    * with the last of them.
    */
-  private static Optional<Instant> represented(
-      Tier tier, LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next) {
+  private static Optional<Instant> periodStartInTier(
+      RetentionTier tier,
+      LocalDate previousSnapshotDay,
+      ListedSnapshot snapshot,
+      ListedSnapshot next) {
     LocalDate day = day(snapshot, 0);
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
-    LocalDate missing = tier.periodStart(day(next, tier == Tier.DAILY ? 23 : 24));
+    LocalDate missing = tier.periodStart(day(next, tier == RetentionTier.DAILY ? 23 : 24));
     if (missing.isAfter(day)) {
       return Optional.of(missing.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
-    return dayBefore.isBefore(tier.periodStart(day))
+    return previousSnapshotDay.isBefore(tier.periodStart(day))
         ? Optional.of(snapshot.storedAt())
         : Optional.empty();
   }

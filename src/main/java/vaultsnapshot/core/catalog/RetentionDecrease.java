@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
@@ -28,12 +28,13 @@ public record RetentionDecrease(RetentionDays from, RetentionDays to, Optional<I
       return false;
     }
     Set<SnapshotName> promised =
-        Retention.of(snapshots, from).stream()
-            .filter(stay -> stay.isLongTerm() && stay.end().isAfter(appliesAt.get()))
-            .map(Stay::name)
+        Retention.periodsOf(snapshots, from).stream()
+            .filter(period -> period.isLongTerm() && period.end().isAfter(appliesAt.get()))
+            .map(RetentionPeriod::name)
             .collect(Collectors.toSet());
-    return Retention.of(snapshots, to).stream()
-        .anyMatch(stay -> promised.contains(stay.name()) && !stay.end().isAfter(appliesAt.get()));
+    return Retention.periodsOf(snapshots, to).stream()
+        .anyMatch(
+            period -> promised.contains(period.name()) && !period.end().isAfter(appliesAt.get()));
   }
 
   /** Returns the message for users. */

@@ -30,23 +30,24 @@ public final class RetentionHistory {
    * The shortest periods during the delay. They keep the snapshots on both sides of the change,
    * which show when the delay began.
    */
-  private static final RetentionDays DURING_DELAY = new RetentionDays(DELAY_DAYS, 1, 1, 1);
+  private static final RetentionDays MIN_RETENTION_DURING_DELAY =
+      new RetentionDays(DELAY_DAYS, 1, 1, 1);
 
   /** How many snapshots in a row are searched for a setting. Those of the CLI record none. */
   private static final int MAX_SEARCHED = 5;
 
   private final SnapshotCatalog catalog;
-  private final SnapshotListing folder;
+  private final SnapshotListing listing;
   private final Optional<RetentionDays> current;
   private final List<ListedSnapshot> newestFirst;
   private final Map<SnapshotName, BucketObject> objects = new HashMap<>();
 
-  public RetentionHistory(SnapshotCatalog catalog, SnapshotListing folder) {
+  public RetentionHistory(SnapshotCatalog catalog, SnapshotListing listing) {
     this.catalog = catalog;
-    this.folder = folder;
+    this.listing = listing;
     this.current = catalog.bucket().settings().retentionDays();
     this.newestFirst =
-        folder.snapshots().stream()
+        listing.snapshots().stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
             .toList();
   }
@@ -63,14 +64,14 @@ public final class RetentionHistory {
     }
     Optional<Integer> dayOld = indexAt(time.minus(Duration.ofDays(1)));
     Optional<RetentionDays> yesterday =
-        dayOld.isEmpty() ? Optional.empty() : setting(dayOld.get(), 1);
+        dayOld.isEmpty() ? Optional.empty() : findRecordedRetention(dayOld.get(), 1);
     if (yesterday.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         pendingAt(time, current.get()).stream()
-            .map(decrease -> decrease.from().orLonger(DURING_DELAY))
-            .reduce(current.get().orLonger(yesterday.get()), RetentionDays::orLonger));
+            .map(decrease -> decrease.from().maxPerTier(MIN_RETENTION_DURING_DELAY))
+            .reduce(current.get().maxPerTier(yesterday.get()), RetentionDays::maxPerTier));
   }
 
   /**
@@ -83,16 +84,16 @@ public final class RetentionHistory {
     Duration day = Duration.ofDays(1);
     for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
       int sample = indexAt(time).orElse(Math.max(0, newestFirst.size() - 1));
-      shortest = shortest.orShorter(setting(sample, MAX_SEARCHED).orElse(days));
+      shortest = shortest.minPerTier(findRecordedRetention(sample, MAX_SEARCHED).orElse(days));
     }
     return shortest;
   }
 
   /** Returns the decreases that the last backup didn't apply yet, newest first. */
-  public List<RetentionDecrease> pending() throws IOException, InterruptedException {
+  public List<RetentionDecrease> findPendingDecreases() throws IOException, InterruptedException {
     return current.isEmpty() || newestFirst.isEmpty()
         ? List.of()
-        : pendingAt(folder.newestTime(), current.get());
+        : pendingAt(listing.newestTime(), current.get());
   }
 
   /**
@@ -105,11 +106,11 @@ public final class RetentionHistory {
     RetentionDays longest = to;
     for (int age = 1; age <= DELAY_DAYS; age++) {
       int sample = indexAt(time.minus(Duration.ofDays(age))).orElse(newestFirst.size() - 1);
-      RetentionDays from = setting(sample, MAX_SEARCHED).orElse(to);
+      RetentionDays from = findRecordedRetention(sample, MAX_SEARCHED).orElse(to);
       if (longest.covers(from)) {
         continue;
       }
-      longest = longest.orLonger(from);
+      longest = longest.maxPerTier(from);
       int first = firstAfterDecrease(sample, from, to);
       if (first < 0) {
         pending.add(new RetentionDecrease(from, to, Optional.empty()));
@@ -131,7 +132,7 @@ public final class RetentionHistory {
     int after = -1;
     while (before - after > 1) {
       int middle = (before + after) / 2;
-      if (setting(middle, MAX_SEARCHED).orElse(from).orLonger(to).covers(from)) {
+      if (findRecordedRetention(middle, MAX_SEARCHED).orElse(from).maxPerTier(to).covers(from)) {
         before = middle;
       } else {
         after = middle;
@@ -176,10 +177,10 @@ public final class RetentionHistory {
    * back to the last scheduled snapshot, which isn't tried first because the schedule may have
    * stopped long ago.
    */
-  private Optional<RetentionDays> setting(int index, int count)
+  private Optional<RetentionDays> findRecordedRetention(int index, int count)
       throws IOException, InterruptedException {
     List<ListedSnapshot> older = newestFirst.subList(index, newestFirst.size());
-    Stream<ListedSnapshot> scheduled = older.stream().filter(each -> !each.name().manual());
+    Stream<ListedSnapshot> scheduled = older.stream().filter(each -> !each.name().isManual());
     for (ListedSnapshot each :
         Stream.concat(older.stream().limit(count), scheduled.limit(1)).toList()) {
       Optional<RetentionDays> days = find(each).flatMap(ObjectMetadata::retentionDays);

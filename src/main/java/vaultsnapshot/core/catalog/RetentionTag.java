@@ -8,8 +8,8 @@ import java.time.format.DateTimeParseException;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Interprets the value of a snapshot's S3 object tag {@value Tier#TAG}, including values that users
- * or earlier versions set.
+ * Interprets the value of a snapshot's S3 object tag {@value RetentionTier#TAG}, including values
+ * that users or earlier versions set.
  */
 public final class RetentionTag {
   /** The value that keeps an object indefinitely. The function may not replace it. */
@@ -20,7 +20,7 @@ public final class RetentionTag {
   private RetentionTag() {}
 
   /** Returns a value that keeps a snapshot until the last midnight up to {@code end}. */
-  public static String keeping(Instant end) {
+  public static String valueToKeepUntil(Instant end) {
     return end.equals(Instant.MAX)
         ? KEPT
         : UNTIL + LocalDate.ofInstant(end, ZoneOffset.UTC).minusDays(1);
@@ -31,8 +31,8 @@ public final class RetentionTag {
    * tier's period. For a value such as {@code until-2028-01-31}, it is the end of that UTC day.
    * With any other value, the snapshot never expires.
    */
-  public static Instant end(String value, Instant storedAt, RetentionDays days) {
-    for (Tier tier : Tier.values()) {
+  public static Instant expiryTimeOf(String value, Instant storedAt, RetentionDays days) {
+    for (RetentionTier tier : RetentionTier.values()) {
       if (value.equals(tier.tagValue())) {
         return storedAt.plus(Duration.ofDays(tier.days(days)));
       }
@@ -41,7 +41,7 @@ public final class RetentionTag {
       try {
         LocalDate date = LocalDate.parse(value.substring(UNTIL.length()));
         return date.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC);
-      } catch (DateTimeParseException ofAPerson) {
+      } catch (DateTimeParseException notADate) {
         return Instant.MAX;
       }
     }

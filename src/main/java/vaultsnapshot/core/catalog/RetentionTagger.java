@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
 
@@ -27,7 +27,7 @@ public final class RetentionTagger {
    * The limit on the snapshots that one backup examines. It applies separately to recently expired
    * and to long-overdue snapshots. Tagging one snapshot costs up to six S3 requests.
    */
-  private static final int MAX_TAGGED = 1_000;
+  private static final int MAX_EXAMINED = 1_000;
 
   /**
    * How many snapshots in a row may need no tag before the tagger skips the rest of a list, for
@@ -54,31 +54,31 @@ public final class RetentionTagger {
    * @throws IOException if some snapshots couldn't be tagged. One failure doesn't stop the tagging
    *     of the other snapshots
    */
-  public int tagDue() throws IOException, InterruptedException {
-    SnapshotListing folder = catalog.listFolder();
+  public int tagExpired() throws IOException, InterruptedException {
+    SnapshotListing listing = catalog.readListing();
     // Use S3's time, because the clock of a machine that runs the CLI can be wrong.
-    Instant now = folder.newestTime();
+    Instant now = listing.newestTime();
     RetentionDays days =
-        new RetentionHistory(catalog, folder).periodsAt(now).orElse(RetentionDays.FOR_EVER);
-    DueSnapshots due = new DueSnapshots(catalog, folder, days);
-    List<Stay> overdue = due.at(now.minus(DueSnapshots.MAX_DELAY));
-    List<Stay> all = due.at(now);
-    long maxUnchanged = UNCHANGED_PER_HOUR * hoursSincePreviousBackup(folder);
+        new RetentionHistory(catalog, listing).periodsAt(now).orElse(RetentionDays.FOR_EVER);
+    SnapshotExpiry expiry = new SnapshotExpiry(catalog, listing, days);
+    List<RetentionPeriod> overdue = expiry.expiredBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
+    List<RetentionPeriod> all = expiry.expiredBy(now);
+    long maxUnchanged = UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
     // Start with the most recently expired snapshot, so that tagging can stop once it finds
     // existing tags. Earlier backups have tagged all snapshots that expired before those, unless S3
     // refused.
-    tag(all.subList(0, all.size() - overdue.size()), due, now, maxUnchanged);
-    tag(inTurns(overdue, now), due, now, maxUnchanged);
-    tagAuditRecords(folder.auditRecords());
+    tag(all.subList(0, all.size() - overdue.size()), expiry, now, maxUnchanged);
+    tag(newestThenShuffled(overdue, now), expiry, now, maxUnchanged);
+    tagAuditRecords(listing.auditRecords());
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
     return tagged;
   }
 
-  private static long hoursSincePreviousBackup(SnapshotListing folder) {
-    Instant now = folder.newestTime();
-    return folder.scheduled().stream()
+  private static long hoursSincePreviousBackup(SnapshotListing listing) {
+    Instant now = listing.newestTime();
+    return listing.scheduledOrElseAll().stream()
         .map(ListedSnapshot::storedAt)
         .filter(now::isAfter)
         .findFirst()
@@ -92,28 +92,30 @@ public final class RetentionTagger {
    * manual one come first, because until this backup, they may have been among the three that never
    * expire.
    */
-  private static List<Stay> inTurns(List<Stay> overdue, Instant now) {
-    List<Stay> shuffled = new ArrayList<>(overdue);
+  private static List<RetentionPeriod> newestThenShuffled(
+      List<RetentionPeriod> overdue, Instant now) {
+    List<RetentionPeriod> shuffled = new ArrayList<>(overdue);
     Collections.shuffle(shuffled, new Random(now.getEpochSecond()));
-    Stream<Stay> newest =
+    Stream<RetentionPeriod> newest =
         Stream.of(false, true)
             .flatMap(manual ->
                 overdue.stream()
-                    .filter(stay -> stay.name().manual() == manual)
-                    .max(Comparator.comparing(Stay::name, SnapshotName.OLDEST_FIRST))
+                    .filter(period -> period.name().isManual() == manual)
+                    .max(Comparator.comparing(RetentionPeriod::name, SnapshotName.OLDEST_FIRST))
                     .stream());
     return Stream.concat(newest, shuffled.stream()).distinct().toList();
   }
 
-  private void tag(List<Stay> snapshots, DueSnapshots due, Instant now, long maxUnchanged)
+  private void tag(
+      List<RetentionPeriod> snapshots, SnapshotExpiry expiry, Instant now, long maxUnchanged)
       throws IOException, InterruptedException {
     int unchanged = 0;
     int failed = 0;
-    for (Stay each : snapshots.subList(0, Math.min(MAX_TAGGED, snapshots.size()))) {
+    for (RetentionPeriod each : snapshots.subList(0, Math.min(MAX_EXAMINED, snapshots.size()))) {
       unchanged++;
       try {
-        Optional<String> tag = catalog.retention(each.name());
-        if (!each.expiresWith(tag) && !due.end(each, tag).isAfter(now)) {
+        Optional<String> tag = catalog.readRetentionTag(each.name());
+        if (!each.isExpiredByTag(tag) && !expiry.expiryTime(each, tag).isAfter(now)) {
           catalog.tagRetention(each.name(), each.expiryTag());
           tagged++;
           unchanged = 0;
@@ -137,10 +139,10 @@ public final class RetentionTagger {
   private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
     for (int i = oldestFirst.size() - 2; i > 0; i--) {
       String key = oldestFirst.get(i);
-      if (catalog.bucket().tags(key).containsKey(Tier.TAG)) {
+      if (catalog.bucket().readTags(key).containsKey(RetentionTier.TAG)) {
         return;
       }
-      catalog.bucket().tag(key, Tier.TAG, Tier.HOURLY.tagValue());
+      catalog.bucket().tag(key, RetentionTier.TAG, RetentionTier.HOURLY.tagValue());
     }
   }
 }

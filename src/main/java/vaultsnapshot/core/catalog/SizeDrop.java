@@ -55,23 +55,23 @@ public final class SizeDrop {
       throws InterruptedException {
     SizeDrop drop = new SizeDrop(receipt, catalog, log);
     List<Long> percentages = new ArrayList<>();
-    for (SnapshotName earlier : drop.references()) {
+    for (SnapshotName earlier : drop.baselines()) {
       drop.compare(earlier).ifPresent(percentages::add);
     }
     return percentages.stream().max(Long::compare);
   }
 
-  private Set<SnapshotName> references() throws InterruptedException {
-    Optional<SnapshotName> named = catalog.name(receipt.object().key());
+  private Set<SnapshotName> baselines() throws InterruptedException {
+    Optional<SnapshotName> named = catalog.parseName(receipt.object().key());
     if (named.isEmpty()) {
       // A repeated event has found a receipt that somebody copied from another prefix.
       return Set.of();
     }
     SnapshotName own = named.get();
-    Optional<SnapshotName> previous = receipt.previousKey().flatMap(catalog::name);
+    Optional<SnapshotName> previous = receipt.previousKey().flatMap(catalog::parseName);
     if (previous.isEmpty()) {
       // The backup's own listing may have failed.
-      previous = before(own).stream().findFirst();
+      previous = earlierSnapshots(own).stream().findFirst();
     }
     Set<SnapshotName> references = new LinkedHashSet<>();
     if (previous.isPresent()) {
@@ -86,13 +86,13 @@ public final class SizeDrop {
 
   private Optional<SnapshotName> lastOfFunctionBefore(SnapshotName name)
       throws InterruptedException {
-    List<SnapshotName> newestFirst = before(name);
+    List<SnapshotName> newestFirst = earlierSnapshots(name);
     for (SnapshotName each : newestFirst.stream().limit(MAX_SEARCHED).toList()) {
       if (isFromFunction(each)) {
         return Optional.of(each);
       }
     }
-    return newestFirst.stream().skip(MAX_SEARCHED).filter(each -> !each.manual()).findFirst();
+    return newestFirst.stream().skip(MAX_SEARCHED).filter(each -> !each.isManual()).findFirst();
   }
 
   /**
@@ -103,17 +103,18 @@ public final class SizeDrop {
       throws InterruptedException {
     Instant limit = own.scheduledAt().minus(ABOUT_AN_HOUR);
     Predicate<SnapshotName> isRecent = name -> name.scheduledAt().isAfter(limit);
-    if (own.manual() || !isRecent.test(previous)) {
+    if (own.isManual() || !isRecent.test(previous)) {
       return Optional.empty();
     }
-    List<SnapshotName> scheduled = before(own).stream().filter(each -> !each.manual()).toList();
+    List<SnapshotName> scheduled =
+        earlierSnapshots(own).stream().filter(each -> !each.isManual()).toList();
     return scheduled.stream().anyMatch(isRecent)
         ? scheduled.stream().filter(isRecent.negate()).findFirst()
         : Optional.empty();
   }
 
   /** Returns the other snapshots before this one, newest first. The bucket is listed only once. */
-  private List<SnapshotName> before(SnapshotName name) throws InterruptedException {
+  private List<SnapshotName> earlierSnapshots(SnapshotName name) throws InterruptedException {
     if (listed.isEmpty()) {
       listed = Optional.of(list());
     }
@@ -136,10 +137,10 @@ public final class SizeDrop {
 
   private boolean isFromFunction(SnapshotName name) throws InterruptedException {
     try {
-      return catalog.find(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.manual());
+      return catalog.find(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.isManual());
     } catch (IOException unreadable) {
       // Only a local run gives a scheduled name to a snapshot without metrics, and that is rare.
-      return !name.manual();
+      return !name.isManual();
     }
   }
 

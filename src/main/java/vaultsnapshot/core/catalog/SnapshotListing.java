@@ -10,13 +10,13 @@ import java.util.List;
  * @param snapshots the snapshots, newest first, without the misdated ones
  * @param misdated the snapshots whose name has a later time than their upload, so that they could
  *     pass for the newest; see {@link ListedSnapshot#isMisdated}
- * @param withoutSnapshot the names of missing snapshots whose receipts still exist
+ * @param orphanedReceipts the names of missing snapshots whose receipts still exist
  * @param auditRecords the S3 keys of the backup audit's records, oldest first
  */
 public record SnapshotListing(
     List<ListedSnapshot> snapshots,
     List<ListedSnapshot> misdated,
-    List<SnapshotName> withoutSnapshot,
+    List<SnapshotName> orphanedReceipts,
     List<String> auditRecords) {
 
   /** Returns when the last backup was stored. The time comes from S3's clock. */
@@ -33,9 +33,9 @@ public record SnapshotListing(
   }
 
   /** Returns the scheduled snapshots, newest first. If there are none, returns the manual ones. */
-  public List<ListedSnapshot> scheduled() {
+  public List<ListedSnapshot> scheduledOrElseAll() {
     List<ListedSnapshot> scheduled =
-        snapshots.stream().filter(listed -> !listed.name().manual()).toList();
+        snapshots.stream().filter(listed -> !listed.name().isManual()).toList();
     return scheduled.isEmpty() ? snapshots : scheduled;
   }
 }

@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -57,11 +57,11 @@ public record SpareKey(
    * @param name the file's path or S3 key, for the error message
    */
   public static SpareKey fromJson(String name, String text) throws ExplainedException {
-    JsonObject json = Json.object(text).orElseGet(JsonObject::new);
+    JsonObject json = Json.parseObject(text).orElseGet(JsonObject::new);
     Optional<Long> version = Json.wholeNumber(json, VERSION_FIELD);
     if (version.isEmpty() || version.get() != VERSION) {
       throw new ExplainedException(
-          Printable.line(name)
+          Printable.escapeLine(name)
               + (version.orElse(0L) > VERSION
                   ? " is a spare key in a newer format. Use a newer version of vault-snapshot."
                   : " isn't a spare key file, or is incomplete, so it can't decrypt snapshots. Use an intact copy of the file that 'vault-snapshot spare-key' created."));
@@ -69,11 +69,11 @@ public record SpareKey(
     Fields fields = new Fields(name, json);
     return new SpareKey(
         fields.text("createdAt", "[0-9T:.-]{19,29}Z"),
-        fields.text("kmsKeyArn", SealEntries.KMS_KEY.pattern()),
+        fields.text("kmsKeyArn", SealFingerprint.KMS_KEY.pattern()),
         fields.base64("kmsCiphertext"),
         Json.wholeNumber(json, "threshold")
             .filter(keys -> keys >= 1 && keys <= 255)
-            .orElseThrow(() -> fields.damaged("threshold"))
+            .orElseThrow(() -> fields.damagedError("threshold"))
             .intValue(),
         fields.text("rootKeyEntrySha256", SHA256),
         fields.text("recoveryKeyEntrySha256", SHA256),
@@ -85,7 +85,7 @@ public record SpareKey(
     String text(String field, String pattern) throws ExplainedException {
       return Json.text(json, field)
           .filter(value -> value.matches(pattern))
-          .orElseThrow(() -> damaged(field));
+          .orElseThrow(() -> damagedError(field));
     }
 
     /**
@@ -96,7 +96,7 @@ public record SpareKey(
       String value = text(field, BASE64);
       if (value.length() % 4 != 0
           || !Base64.getEncoder().encodeToString(Base64.getDecoder().decode(value)).equals(value)) {
-        throw damaged(field);
+        throw damagedError(field);
       }
       return value;
     }
@@ -110,17 +110,17 @@ public record SpareKey(
       return name;
     }
 
-    ExplainedException damaged(String field) {
+    ExplainedException damagedError(String field) {
       return new ExplainedException(
           "The spare key %s is damaged: its field '%s' is missing or invalid. Use another copy."
-              .formatted(Printable.line(name), field));
+              .formatted(Printable.escapeLine(name), field));
     }
   }
 
   public String toJson() {
     JsonObject json = Json.of(VERSION_FIELD, VERSION);
-    json.asMap().putAll(RecordJson.tree(this).asMap());
-    return RecordJson.print(json);
+    json.asMap().putAll(RecordJson.toObject(this).asMap());
+    return RecordJson.format(json);
   }
 
   /**
@@ -128,7 +128,7 @@ public record SpareKey(
    * format's label and all other fields, one per line. The result doesn't depend on the JSON's
    * formatting, and is unambiguous because no field can contain a line break.
    */
-  public byte[] header() {
+  public byte[] additionalAuthenticatedData() {
     return String.join(
             "\n",
             LABEL,
@@ -144,8 +144,8 @@ public record SpareKey(
 
   /** Returns whether {@code arn} is the spare key's KMS key, or a replica of it. */
   public boolean isFor(String arn) {
-    return SealEntries.withoutReplicaRegion(arn)
-        .equals(SealEntries.withoutReplicaRegion(kmsKeyArn));
+    return SealFingerprint.withoutReplicaRegion(arn)
+        .equals(SealFingerprint.withoutReplicaRegion(kmsKeyArn));
   }
 
   public SpareKey withEncryptedRootKey(String encrypted) {

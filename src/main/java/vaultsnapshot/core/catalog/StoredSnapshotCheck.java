@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
@@ -33,7 +33,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    *
    * @param receiptError why the receipt can't be read, although it exists
    */
-  public record Defects(SnapshotResult snapshot, Optional<String> receiptError) {}
+  public record RestoreCheckResult(SnapshotResult snapshot, Optional<String> receiptError) {}
 
   private record ReceiptLookup(Optional<Receipt> receipt, Optional<String> error) {
     List<String> problems() {
@@ -53,22 +53,24 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     ReceiptLookup lookup = lookUpReceipt(name);
     boolean excused = lookup.problems().equals(List.of(MISSING_RECEIPT)) && isExpiring.run();
     List<String> problems = excused ? List.of() : lookup.problems();
-    return check(version, new SealEntries.Collector(), lookup.receipt(), problems);
+    return check(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
   }
 
   /**
    * Checks one S3 object version of a snapshot, and collects the facts about its seal. A missing or
    * unreadable receipt doesn't count as a problem of the snapshot.
    */
-  public Defects findDefects(SnapshotName name, BucketObject version, SealEntries.Collector seal)
+  public RestoreCheckResult checkForRestore(
+      SnapshotName name, BucketObject version, SealFingerprint.Collector seal)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
-    return new Defects(check(version, seal, lookup.receipt(), List.of()), lookup.error());
+    return new RestoreCheckResult(
+        check(version, seal, lookup.receipt(), List.of()), lookup.error());
   }
 
   private SnapshotResult check(
       BucketObject version,
-      SealEntries.Collector seal,
+      SealFingerprint.Collector seal,
       Optional<Receipt> receipt,
       List<String> receiptProblems)
       throws IOException, InterruptedException {
@@ -94,7 +96,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     // Another prefix always causes one problem, so everything else matches.
     if (oldPrefix.isPresent() && problems.size() == 1) {
       problems.set(
-          0, MOVED + Printable.line(oldPrefix.get()) + ", so it may belong to another cluster");
+          0,
+          MOVED + Printable.escapeLine(oldPrefix.get()) + ", so it may belong to another cluster");
     }
     return new SnapshotResult(version.key(), version.sizeBytes(), content, problems);
   }
@@ -164,7 +167,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     Receipt.Content expected = receipt.content();
     compare(differences, "SHA-256", receipt.object().sha256(), content.sha256());
     compare(differences, "Raft index", expected.raftIndex(), content.meta().index());
-    compare(differences, "number of entries", expected.entries(), content.entries());
+    compare(differences, "number of entries", expected.entries(), content.entryCount());
     return differences;
   }
 

@@ -2,13 +2,13 @@ package vaultsnapshot.core.config;
 
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * The environment variables, and the problems found while reading them. Reading continues after a
  * problem, so that one message can report all of them.
  */
-public record Environment(Map<String, String> variables, Problems problems) {
+public record Environment(Map<String, String> variables, InputProblems problems) {
 
   /**
    * Returns a variable's value without surrounding whitespace, or empty if the variable is unset or
@@ -41,7 +41,7 @@ public record Environment(Map<String, String> variables, Problems problems) {
    * @param advice the rest of the message after "NAME is 'value'", including its leading
    *     punctuation, such as ". Use stream or tmp"
    */
-  public void refuse(String name, String advice) {
+  public void reportInvalid(String name, String advice) {
     problems.add(name, "is " + SecretLookalikes.quote(text(name).orElse("")) + advice);
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 
 /** The HTTP headers that a gateway in front of Vault requires. Their values are secrets. */
@@ -39,8 +39,8 @@ public record GatewayHeaders(Map<String, Secret> byName) {
    * only if {@code problems} is empty. Error messages quote neither names nor values, because a
    * user may have swapped them and put a secret into the name.
    */
-  public static GatewayHeaders read(String subject, String text, Problems problems) {
-    Optional<JsonObject> json = Json.handWritten(text);
+  public static GatewayHeaders read(String subject, String text, InputProblems problems) {
+    Optional<JsonObject> json = Json.parseHandWritten(text);
     Optional<String> problem =
         json.isEmpty()
             ? Optional.of(

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * A pattern for hosts that may receive the Vault token, such as {@code *.vault.example.com:8200}.
@@ -24,7 +24,7 @@ public record HostPattern(String host, boolean wildcard, Optional<Integer> port)
    * Parses a pattern. If {@code text} isn't valid, adds a problem about the setting named {@code
    * subject}, and returns empty.
    */
-  public static Optional<HostPattern> read(String subject, String text, Problems problems) {
+  public static Optional<HostPattern> read(String subject, String text, InputProblems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {
       Optional<Integer> port = Optional.ofNullable(matcher.group(3)).map(Integer::valueOf);

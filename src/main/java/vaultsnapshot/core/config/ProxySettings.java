@@ -16,21 +16,22 @@ import java.util.Optional;
  * @param proxy the proxy's address, without user name and password. Its scheme is http or socks5
  * @param credentials the user name and password for the proxy, separated by a colon
  * @param excluded the entries of {@code NO_PROXY}
- * @param forcedBy the Vault variable that names the proxy, if any. Such a proxy is used for all
- *     hosts, even for loopback
+ * @param vaultProxyVariable the Vault variable that names the proxy, if any. Such a proxy is used
+ *     for all hosts, even for loopback
  */
 public record ProxySettings(
     Optional<URI> proxy,
     Optional<Secret> credentials,
     List<String> excluded,
-    Optional<String> forcedBy) {
+    Optional<String> vaultProxyVariable) {
   public static final ProxySettings NONE =
       new ProxySettings(Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
   private static final String SOCKS = "socks5";
 
   /** Vault's own proxy variables, in their order of precedence. */
-  private static final List<String> FORCING = List.of("VAULT_PROXY_ADDR", "VAULT_HTTP_PROXY");
+  private static final List<String> VAULT_PROXY_VARIABLES =
+      List.of("VAULT_PROXY_ADDR", "VAULT_HTTP_PROXY");
 
   /**
    * Reads the HTTP proxy in {@code HTTPS_PROXY}. Use the result only if {@code
@@ -47,12 +48,12 @@ public record ProxySettings(
   /** Reads the HTTP or SOCKS proxy for the CLI's requests to Vault at these addresses. */
   public static ProxySettings readForCli(Environment environment, List<URI> addresses) {
     String variable =
-        FORCING.stream()
+        VAULT_PROXY_VARIABLES.stream()
             .filter(name -> environment.text(name).isPresent())
             .findFirst()
             .orElse("HTTPS_PROXY");
     ProxySettings settings = read(environment, variable, /* allowsSocks= */ true);
-    if (addresses.stream().anyMatch(settings::exposes)) {
+    if (addresses.stream().anyMatch(settings::sendsPlaintextOffHost)) {
       environment
           .problems()
           .add(
@@ -87,7 +88,9 @@ public record ProxySettings(
                 URI.create((isSocks ? SOCKS : "http") + "://" + uri.getHost() + ":" + port)),
             Optional.ofNullable(uri.getUserInfo()).map(Secret::new),
             excluded,
-            Optional.of(variable).filter(FORCING::contains).map(environment.problems()::nameOf));
+            Optional.of(variable)
+                .filter(VAULT_PROXY_VARIABLES::contains)
+                .map(environment.problems()::nameOf));
       }
     } catch (URISyntaxException unreadable) {
       // Continue to the error message below. It doesn't quote the URL, which can contain a
@@ -119,7 +122,7 @@ public record ProxySettings(
     boolean direct =
         VaultAddressParser.isLoopback(address)
             || excluded.stream().anyMatch(entry -> excludes(entry, address));
-    return direct && forcedBy.isEmpty() ? Optional.empty() : proxy;
+    return direct && vaultProxyVariable.isEmpty() ? Optional.empty() : proxy;
   }
 
   public boolean isSocks() {
@@ -127,7 +130,7 @@ public record ProxySettings(
   }
 
   /** Returns whether requests to an address would leave this machine without TLS. */
-  public boolean exposes(URI address) {
+  public boolean sendsPlaintextOffHost(URI address) {
     return address.getScheme().equals("http")
         && proxyFor(address).filter(via -> !VaultAddressParser.isLoopback(via)).isPresent();
   }

@@ -33,7 +33,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     Optional<String> text = environment.text(VARIABLE);
     Optional<RetentionDays> days = text.flatMap(RetentionDays::parse);
     if (text.isPresent() && days.isEmpty()) {
-      environment.refuse(VARIABLE, ". Set it to " + EXPECTED);
+      environment.reportInvalid(VARIABLE, ". Set it to " + EXPECTED);
     }
     return days;
   }
@@ -54,7 +54,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
    * Combines this retention with {@code other}, taking the longer of the two hourly periods, of the
    * two daily periods, and so on.
    */
-  public RetentionDays orLonger(RetentionDays other) {
+  public RetentionDays maxPerTier(RetentionDays other) {
     return new RetentionDays(
         Math.max(hourly, other.hourly),
         Math.max(daily, other.daily),
@@ -63,7 +63,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   }
 
   /** Combines this retention with {@code other}, taking the shorter period of each tier. */
-  public RetentionDays orShorter(RetentionDays other) {
+  public RetentionDays minPerTier(RetentionDays other) {
     return new RetentionDays(
         Math.min(hourly, other.hourly),
         Math.min(daily, other.daily),
@@ -73,7 +73,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
 
   /** Returns whether each period is at least as long as in {@code other}. */
   public boolean covers(RetentionDays other) {
-    return orLonger(other).equals(this);
+    return maxPerTier(other).equals(this);
   }
 
   public int longest() {

@@ -15,8 +15,8 @@ public final class SamLocal {
    * Adds a hint about env.json if a local run has invalid settings. Call this after reading all
    * settings.
    */
-  public static void addAdvice(Environment environment) {
-    if (isUsed(environment) && !environment.problems().found().isEmpty()) {
+  public static void addEnvFileHint(Environment environment) {
+    if (isUsed(environment) && !environment.problems().all().isEmpty()) {
       environment
           .problems()
           .add(

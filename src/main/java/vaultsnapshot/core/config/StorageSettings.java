@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param cluster the name of the cluster, which is also its S3 prefix; empty to address the whole
  *     bucket
- * @param parentFolder the S3 prefix that precedes the cluster's prefix, with a trailing slash. Only
+ * @param parentPrefix the S3 prefix that precedes the cluster's prefix, with a trailing slash. Only
  *     snapshots from stacks of an early version have such a prefix
  * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
  * @param kmsKeyArn the KMS key that should encrypt the snapshots, from the stack parameter
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public record StorageSettings(
     String bucket,
     String cluster,
-    Optional<String> parentFolder,
+    Optional<String> parentPrefix,
     boolean pathStyle,
     Optional<String> kmsKeyArn,
     boolean onlyAdministratorsDelete,
@@ -64,18 +64,19 @@ public record StorageSettings(
   public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.required(BUCKET, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
-      environment.refuse(BUCKET, ", which isn't a bucket name. Use a name such as vault-snapshots");
+      environment.reportInvalid(
+          BUCKET, ", which isn't a bucket name. Use a name such as vault-snapshots");
     }
     String cluster = environment.text(CLUSTER).orElse("");
     if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
-      environment.refuse(
+      environment.reportInvalid(
           CLUSTER,
           ". Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit");
     }
     return new StorageSettings(
         bucket,
         cluster,
-        environment.text("SNAPSHOT_PREFIX").map(folder -> folder.replaceFirst("/?$", "/")),
+        environment.text("SNAPSHOT_PREFIX").map(prefix -> prefix.replaceFirst("/?$", "/")),
         environment.text("S3_PATH_STYLE").filter("true"::equalsIgnoreCase).isPresent(),
         environment.text(KEY_VARIABLE).filter(key -> key.startsWith("arn:")),
         environment.text("ONLY_ADMINISTRATORS_DELETE").equals(Optional.of("true")),
@@ -86,7 +87,7 @@ public record StorageSettings(
     return new StorageSettings(
         bucket,
         cluster,
-        parentFolder,
+        parentPrefix,
         pathStyle,
         kmsKeyArn,
         onlyAdministratorsDelete,
@@ -95,7 +96,7 @@ public record StorageSettings(
 
   /**
    * Returns the prefix of this cluster's S3 keys, such as {@code production/}. It doesn't include
-   * {@code parentFolder}.
+   * {@code parentPrefix}.
    */
   public String keyPrefix() {
     return cluster.isEmpty() ? "" : cluster + "/";
@@ -107,10 +108,10 @@ public record StorageSettings(
   }
 
   /**
-   * Returns the complete S3 key, which starts with {@code parentFolder} if that is set. Only
+   * Returns the complete S3 key, which starts with {@code parentPrefix} if that is set. Only
    * requests to S3 and printed commands need complete keys.
    */
   public String fullKey(String key) {
-    return parentFolder.orElse("") + key;
+    return parentPrefix.orElse("") + key;
   }
 }

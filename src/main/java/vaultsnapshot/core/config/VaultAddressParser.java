@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * Reads addresses of nodes, load balancers and gateways. Every result has a lower-case host, an
@@ -58,7 +58,7 @@ public final class VaultAddressParser {
         .toList();
   }
 
-  private static Optional<URI> read(String text, boolean isQuotable, Problems problems) {
+  private static Optional<URI> read(String text, boolean isQuotable, InputProblems problems) {
     try {
       return Optional.of(parse(text));
     } catch (UnusableAddressException unusable) {

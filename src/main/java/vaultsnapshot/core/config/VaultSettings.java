@@ -24,7 +24,7 @@ public record VaultSettings(
     List<URI> addresses,
     ProxySettings proxy,
     List<X509Certificate> caCertificates,
-    UnusedSettings unused,
+    IgnoredSettings ignoredSettings,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,

@@ -17,7 +17,7 @@ public final class InvalidInputException extends ExplainedException {
    * @param problems one sentence for each problem, such as "VAULT_ADDR isn't set"
    */
   public InvalidInputException(String source, List<String> problems) {
-    super(source + ": " + Problems.firstOf(withoutInnerPeriods(problems), ". "));
+    super(source + ": " + InputProblems.joinFirstTen(withoutInnerPeriods(problems), ". "));
     this.problems = List.copyOf(problems);
   }
 

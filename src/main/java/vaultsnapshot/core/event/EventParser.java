@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.joda.time.DateTime;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -26,7 +26,7 @@ import vaultsnapshot.core.text.Json;
  *     event
  */
 record EventParser(
-    Set<String> detailKeys, boolean acceptsPipelines, String advice, Problems problems) {
+    Set<String> detailKeys, boolean acceptsPipelines, String advice, InputProblems problems) {
   /** The top-level keys of an EventBridge event. */
   private static final Set<String> ENVELOPE =
       Set.of(
@@ -113,7 +113,7 @@ record EventParser(
     if (isEmpty(text)) {
       return new JsonObject();
     }
-    return Json.handWritten(text)
+    return Json.parseHandWritten(text)
         .orElseGet(() -> {
           problems.add(subject, "isn't a JSON object. " + advice);
           return new JsonObject();
@@ -135,7 +135,7 @@ record EventParser(
       problems.add(
           "The event",
           "has unknown keys: %s. %s. If another AWS service sends this event, remove its trigger"
-              .formatted(Problems.firstOf(unknown, ", "), advice));
+              .formatted(InputProblems.joinFirstTen(unknown, ", "), advice));
     }
   }
 

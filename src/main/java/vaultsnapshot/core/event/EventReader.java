@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.BackupRequest.Action;
 
 /**
@@ -27,7 +27,7 @@ public final class EventReader {
    * An obsolete key of the event's detail object, which is accepted and ignored. An early version
    * required it to back up a rebuilt cluster.
    */
-  private static final String FORMER_KEY = "acceptRebuild";
+  private static final String OBSOLETE_KEY = "acceptRebuild";
 
   /**
    * How far in the future an event's time may be. The clocks of EventBridge and of this machine can
@@ -40,12 +40,12 @@ public final class EventReader {
    * events up to six hours late, so an older event was sent manually. An example is the console's
    * test event, whose time is in 1970.
    */
-  public static final Duration MAX_DELAY = Duration.ofDays(1);
+  public static final Duration MAX_EVENT_AGE = Duration.ofDays(1);
 
   private final ScheduledEvent event;
   private final boolean fromPipeline;
   private final Map<String, Object> detail;
-  private final Problems problems;
+  private final InputProblems problems;
 
   private EventReader(String event, EventParser parser) {
     EventParser.Parsed parsed = parser.parse(event);
@@ -66,7 +66,7 @@ public final class EventReader {
    * @param requestId the Lambda request ID
    */
   public static BackupRequest readBackupRequest(
-      String event, String requestId, Instant now, Problems problems) {
+      String event, String requestId, Instant now, InputProblems problems) {
     EventParser parser =
         new EventParser(
             Set.of(LABEL, ACTION),
@@ -77,7 +77,7 @@ public final class EventReader {
   }
 
   /** Reads an event of the audit function. */
-  public static AuditAction readAuditAction(String event, Problems problems) {
+  public static AuditAction readAuditAction(String event, InputProblems problems) {
     EventParser parser =
         new EventParser(
             Set.of(ACTION), /* acceptsPipelines= */ false, "To audit now, send {}", problems);
@@ -96,7 +96,7 @@ public final class EventReader {
     Optional<String> label = label();
     boolean needsLabel =
         action == Action.BACKUP && (time.isEmpty() || fromPipeline) && label.isEmpty();
-    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_DELAY)));
+    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_EVENT_AGE)));
     return new BackupRequest(
         action,
         (oldTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
@@ -108,12 +108,12 @@ public final class EventReader {
   private void checkKeys(Set<String> known) {
     Set<String> unknown = new TreeSet<>(detail.keySet());
     unknown.removeAll(known);
-    unknown.remove(FORMER_KEY);
+    unknown.remove(OBSOLETE_KEY);
     if (!unknown.isEmpty()) {
       problems.add(
           "detail",
           "has unknown keys: %s. The event's \"detail\" object accepts only: %s"
-              .formatted(Problems.firstOf(unknown, ", "), String.join(", ", known)));
+              .formatted(InputProblems.joinFirstTen(unknown, ", "), String.join(", ", known)));
     }
   }
 

@@ -20,21 +20,21 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
  */
 public record BucketConfiguration(Bucket bucket) {
   /** Returns whether S3 keeps old versions of objects. */
-  public boolean versioned() throws BucketException, InterruptedException {
+  public boolean isVersioned() throws BucketException, InterruptedException {
     GetBucketVersioningRequest request =
         GetBucketVersioningRequest.builder().bucket(bucket.settings().bucket()).build();
     return bucket
-        .find(request, bucket.s3()::getBucketVersioning)
+        .sendIgnoringMissing(request, bucket.s3()::getBucketVersioning)
         .filter(found -> found.status() == BucketVersioningStatus.ENABLED)
         .isPresent();
   }
 
   /** Returns whether the bucket blocks all four kinds of public access. */
-  public boolean publicAccessBlocked() throws BucketException, InterruptedException {
+  public boolean isPublicAccessBlocked() throws BucketException, InterruptedException {
     GetPublicAccessBlockRequest request =
         GetPublicAccessBlockRequest.builder().bucket(bucket.settings().bucket()).build();
     return bucket
-        .find(request, bucket.s3()::getPublicAccessBlock)
+        .sendIgnoringMissing(request, bucket.s3()::getPublicAccessBlock)
         .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
         .filter(BucketConfiguration::blocksAll)
         .isPresent();
@@ -50,20 +50,24 @@ public record BucketConfiguration(Bucket bucket) {
   }
 
   /** Returns all lifecycle rules, including disabled ones. */
-  public List<LifecycleRule> lifecycle() throws BucketException, InterruptedException {
+  public List<LifecycleRule> readLifecycle() throws BucketException, InterruptedException {
     GetBucketLifecycleConfigurationRequest request =
         GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.settings().bucket()).build();
-    return bucket.find(request, bucket.s3()::getBucketLifecycleConfiguration).stream()
+    return bucket
+        .sendIgnoringMissing(request, bucket.s3()::getBucketLifecycleConfiguration)
+        .stream()
         .flatMap(found -> found.rules().stream())
         .map(LifecycleRule::of)
         .toList();
   }
 
   /** Returns the bucket policy as JSON, if there is one. */
-  public Optional<String> policy() throws BucketException, InterruptedException {
+  public Optional<String> readPolicy() throws BucketException, InterruptedException {
     GetBucketPolicyRequest request =
         GetBucketPolicyRequest.builder().bucket(bucket.settings().bucket()).build();
-    return bucket.find(request, bucket.s3()::getBucketPolicy).map(GetBucketPolicyResponse::policy);
+    return bucket
+        .sendIgnoringMissing(request, bucket.s3()::getBucketPolicy)
+        .map(GetBucketPolicyResponse::policy);
   }
 
   /**
@@ -82,7 +86,7 @@ public record BucketConfiguration(Bucket bucket) {
     GetBucketEncryptionRequest request =
         GetBucketEncryptionRequest.builder().bucket(bucket.settings().bucket()).build();
     try {
-      return bucket.find(request, bucket.s3()::getBucketEncryption).stream()
+      return bucket.sendIgnoringMissing(request, bucket.s3()::getBucketEncryption).stream()
           .flatMap(found -> found.serverSideEncryptionConfiguration().rules().stream())
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();

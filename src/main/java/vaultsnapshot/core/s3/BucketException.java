@@ -2,7 +2,7 @@ package vaultsnapshot.core.s3;
 
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** A failed request to S3. */
@@ -20,24 +20,24 @@ public class BucketException extends ExplainedException {
    * Returns a transient failure, after which the caller may retry the whole operation. The SDK's
    * own retries are already over, so retrying an upload means sending all its parts again.
    */
-  static BucketException temporary(String message) {
+  static BucketException retryable(String message) {
     return new BucketException(message, true, null);
   }
 
-  static BucketException temporary(String message, Throwable cause) {
+  static BucketException retryable(String message, Throwable cause) {
     return new BucketException(message, true, cause);
   }
 
   /** Returns whether a policy may have rejected an upload for not naming a KMS key. */
   public boolean mayNeedKmsKey() {
     return getCause() instanceof AwsServiceException error
-        && S3ErrorHints.deniesUpload(new AwsAnswer(error));
+        && S3ErrorHints.deniesUpload(new AwsErrorResponse(error));
   }
 
   /** Returns whether the object's KMS key can't be used, as when it is disabled or deleted. */
   public boolean hasUnusableKmsKey() {
     return getCause() instanceof AwsServiceException error
-        && new AwsAnswer(error)
+        && new AwsErrorResponse(error)
             .code()
             .matches("KMS\\.(Disabled|(KMS)?InvalidState|NotFound|AccessDenied)Exception");
   }
@@ -46,11 +46,11 @@ public class BucketException extends ExplainedException {
    * Returns whether S3 refused the request for good, as it does for an object that a policy denies,
    * or whose KMS key is unusable. Requests for other objects may still succeed.
    */
-  public boolean isRefusal() {
+  public boolean isPermanentDenial() {
     return !canRetry()
         && (status() == 400 || status() == 403)
         && getCause() instanceof AwsServiceException error
-        && !S3ErrorHints.rejectsCredentials(new AwsAnswer(error));
+        && !S3ErrorHints.rejectsCredentials(new AwsErrorResponse(error));
   }
 
   /** Returns the HTTP status of S3's response, or 0 if there was none. */

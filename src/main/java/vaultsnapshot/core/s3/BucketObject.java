@@ -40,7 +40,7 @@ public record BucketObject(
   /**
    * The archive storage classes, whose objects can be read only after an S3 RestoreObject request.
    */
-  public static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+  public static final Set<String> ARCHIVE_STORAGE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
   private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
 
@@ -80,7 +80,7 @@ public record BucketObject(
     return new BucketObject(
         settings.bucket(),
         key,
-        Bucket.version(head.versionId()),
+        Bucket.versionId(head.versionId()),
         head.eTag(),
         head.contentLength(),
         // After another tool's multipart upload, S3 may have only a checksum of the parts'
@@ -99,7 +99,8 @@ public record BucketObject(
       boolean ongoing = head.restore().contains("ongoing-request=\"true\"");
       return ongoing ? Availability.RESTORING : Availability.READABLE;
     }
-    boolean archived = ARCHIVES.contains(storageClass) || head.archiveStatusAsString() != null;
+    boolean archived =
+        ARCHIVE_STORAGE_CLASSES.contains(storageClass) || head.archiveStatusAsString() != null;
     return archived ? Availability.ARCHIVED : Availability.READABLE;
   }
 
@@ -113,7 +114,8 @@ public record BucketObject(
    * retrieves an archived object, or archives an object with Intelligent-Tiering.
    */
   public static boolean mayBeArchived(String storageClass) {
-    return ARCHIVES.contains(storageClass) || storageClass.equals(INTELLIGENT_TIERING);
+    return ARCHIVE_STORAGE_CLASSES.contains(storageClass)
+        || storageClass.equals(INTELLIGENT_TIERING);
   }
 
   /**

@@ -32,7 +32,7 @@ public record DeletedVersions(Bucket bucket) {
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     Map<String, List<ObjectVersion>> versions = new TreeMap<>();
     Map<String, List<Instant>> markers = new HashMap<>();
-    ListingProgress progress = new ListingProgress(bucket.settings());
+    PaginationGuard progress = new PaginationGuard(bucket.settings());
     ListObjectVersionsResponse page;
     do {
       page = bucket.send(request.build(), bucket.s3()::listObjectVersions);
@@ -43,7 +43,7 @@ public record DeletedVersions(Bucket bucket) {
         markers.computeIfAbsent(marker.key(), _ -> new ArrayList<>()).add(latestTime(marker));
       }
       request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
-    } while (progress.continues(
+    } while (progress.hasNextPage(
         Boolean.TRUE.equals(page.isTruncated()), page.nextKeyMarker(), page.nextVersionIdMarker()));
     List<DeletedObject> deleted = new ArrayList<>();
     versions.forEach((key, all) ->
@@ -80,7 +80,7 @@ public record DeletedVersions(Bucket bucket) {
         .min(Comparator.naturalOrder())
         .map(time ->
             new DeletedObject(
-                bucket.shortKey(original.key()), original.versionId(), storedAt, time));
+                bucket.withoutParentPrefix(original.key()), original.versionId(), storedAt, time));
   }
 
   /**
@@ -95,7 +95,8 @@ public record DeletedVersions(Bucket bucket) {
             .key(bucket.settings().fullKey(deleted.key()))
             .versionId(deleted.versionId())
             .build();
-    Optional<HeadObjectResponse> head = bucket.find(request, bucket.s3()::headObject);
+    Optional<HeadObjectResponse> head =
+        bucket.sendIgnoringMissing(request, bucket.s3()::headObject);
     return head.isEmpty()
         ? Optional.empty()
         : Optional.of(BucketObject.of(bucket.settings(), deleted.key(), head.get()));

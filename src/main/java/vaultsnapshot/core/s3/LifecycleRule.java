@@ -65,7 +65,8 @@ public record LifecycleRule(
                 .map(NoncurrentVersionExpiration::noncurrentDays)
                 .isPresent(),
         rule.transitions().stream()
-            .anyMatch(move -> BucketObject.ARCHIVES.contains(move.storageClassAsString())),
+            .anyMatch(
+                move -> BucketObject.ARCHIVE_STORAGE_CLASSES.contains(move.storageClassAsString())),
         Optional.ofNullable(rule.abortIncompleteMultipartUpload())
             .map(AbortIncompleteMultipartUpload::daysAfterInitiation),
         Optional.ofNullable(rule.noncurrentVersionExpiration())

@@ -74,21 +74,21 @@ public record MultipartUploads(Bucket bucket) {
             .checksumCRC32C(crc32c)
             .build();
     Duration timeout = MIN_PART_TIMEOUT.plusSeconds(length / MIB);
-    UploadPartResponse answer =
+    UploadPartResponse response =
         bucket.send(
             request,
             limits -> limits.apiCallAttemptTimeout(timeout),
             put -> bucket.s3().uploadPart(put, part));
     // Some S3-compatible stores return no checksum, so a missing checksum counts as a match.
-    String received = Optional.ofNullable(answer.checksumCRC32C()).orElse(crc32c);
+    String received = Optional.ofNullable(response.checksumCRC32C()).orElse(crc32c);
     if (!received.equals(crc32c)) {
-      throw BucketException.temporary(
+      throw BucketException.retryable(
           "%s: part %d was corrupted in transit to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
               .formatted(bucket.settings().location(key), number, crc32c, received));
     }
     return CompletedPart.builder()
         .partNumber(number)
-        .eTag(answer.eTag())
+        .eTag(response.eTag())
         .checksumCRC32C(crc32c)
         .build();
   }
@@ -125,24 +125,24 @@ public record MultipartUploads(Bucket bucket) {
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
             .build();
-    bucket.find(request, bucket.s3()::abortMultipartUpload);
+    bucket.sendIgnoringMissing(request, bucket.s3()::abortMultipartUpload);
   }
 
   /** Returns this cluster's uploads that were neither completed nor aborted. */
-  public List<MultipartUpload> unfinished() throws BucketException, InterruptedException {
+  public List<MultipartUpload> listUnfinished() throws BucketException, InterruptedException {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
             .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
             .bucket(bucket.settings().bucket())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();
-    ListingProgress progress = new ListingProgress(bucket.settings());
+    PaginationGuard progress = new PaginationGuard(bucket.settings());
     ListMultipartUploadsResponse page;
     do {
       page = bucket.send(request.build(), bucket.s3()::listMultipartUploads);
       uploads.addAll(page.uploads());
       request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
-    } while (progress.continues(
+    } while (progress.hasNextPage(
         Boolean.TRUE.equals(page.isTruncated()), page.nextKeyMarker(), page.nextUploadIdMarker()));
     return uploads;
   }

@@ -10,13 +10,13 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** Lists a cluster's objects in the order of their keys, with one request for each page. */
 public final class ObjectPages {
   private final Bucket bucket;
-  private final ListingProgress progress;
+  private final PaginationGuard progress;
   private final ListObjectsV2Request.Builder request;
   private boolean hasNext = true;
 
   public ObjectPages(Bucket bucket, Optional<String> startAfter) {
     this.bucket = bucket;
-    progress = new ListingProgress(bucket.settings());
+    progress = new PaginationGuard(bucket.settings());
     request = bucket.listRequest(bucket.settings().keyPrefix());
     startAfter.map(bucket.settings()::fullKey).ifPresent(request::startAfter);
     // The response repeats this key too, which includes the prefix.
@@ -32,10 +32,11 @@ public final class ObjectPages {
     String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
     // If a store omits IsTruncated, only its token shows that there is more.
     hasNext =
-        progress.continues(Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty()), token);
+        progress.hasNextPage(
+            Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty()), token);
     request.startAfter(null).continuationToken(token);
     return page.contents().stream()
-        .map(object -> object.copy(copy -> copy.key(bucket.shortKey(object.key()))))
+        .map(object -> object.copy(copy -> copy.key(bucket.withoutParentPrefix(object.key()))))
         .toList();
   }
 }

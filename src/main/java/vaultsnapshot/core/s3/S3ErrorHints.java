@@ -8,7 +8,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 
 /** Says how to fix an error that S3 returned. */
 record S3ErrorHints(StorageSettings settings, Region region, S3Operation operation) {
@@ -36,16 +36,16 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
-  private static final String KEY_ID =
+  private static final String KEY_ID_ADVICE =
       "with the key's ARN as --key-id. For a stored object, 'aws s3api head-object' shows the ARN as SSEKMSKeyId";
 
   private static final String DELETED_KEY =
       "A deleted key can't be recovered, so the snapshots that it encrypts are lost. Use another snapshot, or a replica";
 
   /** Returns advice on how to fix the error, or an empty string if S3's own message says enough. */
-  String find(AwsAnswer answer) {
-    String code = answer.code();
-    if (rejectsCredentials(answer)) {
+  String adviceFor(AwsErrorResponse response) {
+    String code = response.code();
+    if (rejectsCredentials(response)) {
       return "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
     }
     return switch (code) {
@@ -57,7 +57,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "HTTP 301" ->
           "The bucket is in %s. The Lambda function needs a bucket in its own region. For the CLI, set AWS_REGION to the bucket's region"
               .formatted(
-                  answer.header(REGION_HEADER).map("the region "::concat).orElse("another region"));
+                  response
+                      .header(REGION_HEADER)
+                      .map("the region "::concat)
+                      .orElse("another region"));
       case "HTTP 400" ->
           "S3 gave no reason. Common causes are expired credentials or a bucket in another region";
       case "HTTP 404" -> NOT_FROM_S3;
@@ -82,13 +85,14 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
       case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
           "The data was corrupted in transit to S3. Check proxies and gateways in between";
-      case "AccessDenied", "HTTP 403" -> accessDenied(answer.message()) + proxyHint(answer.error());
+      case "AccessDenied", "HTTP 403" ->
+          accessDenied(response.message()) + proxyHint(response.error());
       case "KMS.DisabledException" ->
           "The KMS key that encrypts this object is disabled, so nothing that it encrypts can be read or stored. Run 'aws kms enable-key' "
-              + KEY_ID;
+              + KEY_ID_ADVICE;
       case "KMS.KMSInvalidStateException", "KMS.InvalidStateException" ->
           "The KMS key that encrypts this object is probably pending deletion. Once its waiting period ends, every snapshot that it encrypts is lost for good. Run 'aws kms cancel-key-deletion' and then 'aws kms enable-key' now, "
-              + KEY_ID;
+              + KEY_ID_ADVICE;
       case "KMS.NotFoundException" ->
           operation == S3Operation.GET || operation == S3Operation.HEAD
               ? "The KMS key that encrypts this object doesn't exist. " + DELETED_KEY
@@ -97,14 +101,14 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     };
   }
 
-  static boolean rejectsCredentials(AwsAnswer answer) {
+  static boolean rejectsCredentials(AwsErrorResponse response) {
     return Set.of(
             "ExpiredToken",
             "ExpiredTokenException",
             "InvalidAccessKeyId",
             "InvalidToken",
             "SignatureDoesNotMatch")
-        .contains(answer.code());
+        .contains(response.code());
   }
 
   private String bucketSetting() {
@@ -129,14 +133,14 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     }
     Matcher denial = DENIAL.matcher(message);
     if (denial.find() && !denial.group("action").startsWith("kms:")) {
-      return changePolicy(denial);
+      return policyChangeAdvice(denial);
     }
-    return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : allowOperation();
+    return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : permissionAdvice();
   }
 
   /** Returns whether a Deny statement rejected an upload, as one that requires a KMS key does. */
-  static boolean deniesUpload(AwsAnswer answer) {
-    Matcher denial = DENIAL.matcher(answer.message());
+  static boolean deniesUpload(AwsErrorResponse response) {
+    Matcher denial = DENIAL.matcher(response.message());
     return denial.find() && deniesUpload(denial);
   }
 
@@ -144,7 +148,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return denial.group("denying") != null && denial.group("action").equals("s3:PutObject");
   }
 
-  private String changePolicy(Matcher denial) {
+  private String policyChangeAdvice(Matcher denial) {
     // Use the IAM action from S3's message, because it can differ from the operation's usual
     // action.
     String action = denial.group("action");
@@ -166,7 +170,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
         : hint;
   }
 
-  private String allowOperation() {
+  private String permissionAdvice() {
     String allow = "Allow " + operation.action() + " on " + resource(operation.action());
     String allowInRole =
         allow + " in " + ROLE_POLICY + ", and check that the bucket policy doesn't deny it";

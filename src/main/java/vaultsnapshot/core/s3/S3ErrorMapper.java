@@ -10,7 +10,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.model.S3Request;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.RequiredResults.MissingResultException;
@@ -37,41 +37,43 @@ public record S3ErrorMapper(
             .orElse(""));
   }
 
-  BucketException tooLate() {
-    return BucketException.temporary(
-        request()
+  BucketException deadlinePassedError() {
+    return BucketException.retryable(
+        describeRequest()
             + " wasn't sent, because the run timed out. The log shows how long each stage took");
   }
 
   InterruptedException interrupted(SdkException cause) {
     Thread.interrupted();
-    InterruptedException interrupted = new InterruptedException(request() + " was interrupted");
+    InterruptedException interrupted =
+        new InterruptedException(describeRequest() + " was interrupted");
     interrupted.initCause(cause);
     return interrupted;
   }
 
   public BucketException explain(SdkException failure) {
     return failure instanceof AwsServiceException error
-        ? errorAnswer(error)
-        : missingAnswer(failure);
+        ? explainErrorResponse(error)
+        : explainMissingResponse(failure);
   }
 
-  private BucketException errorAnswer(AwsServiceException error) {
-    AwsAnswer answer = new AwsAnswer(error);
-    String hint = new S3ErrorHints(settings, region, operation).find(answer);
+  private BucketException explainErrorResponse(AwsServiceException error) {
+    AwsErrorResponse response = new AwsErrorResponse(error);
+    String hint = new S3ErrorHints(settings, region, operation).adviceFor(response);
     String message =
-        request() + " failed: " + answer.describe() + (hint.isEmpty() ? "" : ". " + hint);
-    return new BucketException(message, isRetryable(error, answer.code()), error);
+        describeRequest() + " failed: " + response.describe() + (hint.isEmpty() ? "" : ". " + hint);
+    return new BucketException(message, isRetryable(error, response.code()), error);
   }
 
-  private BucketException missingAnswer(SdkException failure) {
+  private BucketException explainMissingResponse(SdkException failure) {
     Optional<String> permanent =
         AwsSettingsError.explain(failure).or(() -> untrustedCertificate(failure));
     String reason = permanent.orElseGet(() -> connectionProblem(failure));
-    return new BucketException(request() + " failed: " + reason, permanent.isEmpty(), failure);
+    return new BucketException(
+        describeRequest() + " failed: " + reason, permanent.isEmpty(), failure);
   }
 
-  private String request() {
+  private String describeRequest() {
     return "s3://%s/%s: %s".formatted(settings.bucket(), key, operation.apiName());
   }
 

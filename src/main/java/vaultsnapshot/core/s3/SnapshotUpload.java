@@ -123,16 +123,16 @@ public final class SnapshotUpload extends OutputStream {
     List<CompletedPart> completed = completedParts();
     canAbort = false;
     try {
-      CompleteMultipartUploadResponse answer =
+      CompleteMultipartUploadResponse response =
           bucket
-              .until(deadline.minus(lookupTime(deadline)))
+              .withDeadline(deadline.minus(lookupTime(deadline)))
               .uploads()
               .complete(key, created.uploadId(), completed, sizeBytes, crc32c);
       return new BucketObject(
           bucket.settings().bucket(),
           key,
-          Bucket.version(answer.versionId()),
-          answer.eTag(),
+          Bucket.versionId(response.versionId()),
+          response.eTag(),
           sizeBytes,
           Optional.of(crc32c),
           metadata,
@@ -172,7 +172,7 @@ public final class SnapshotUpload extends OutputStream {
       throws BucketException, InterruptedException {
     Optional<BucketObject> found;
     try {
-      found = bucket.until(deadline).headWithChecksum(key);
+      found = bucket.withDeadline(deadline).headWithChecksum(key);
     } catch (BucketException lookupFailure) {
       throw new UnclearCommitException(failure, lookupFailure);
     }
@@ -223,7 +223,10 @@ public final class SnapshotUpload extends OutputStream {
   private void abort() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      bucket.until(Instant.now().plus(ABORT_TIMEOUT)).uploads().abort(key, created.uploadId());
+      bucket
+          .withDeadline(Instant.now().plus(ABORT_TIMEOUT))
+          .uploads()
+          .abort(key, created.uploadId());
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
       throw interrupted(interrupted);

@@ -19,17 +19,17 @@ enum AuthMethod {
   JWT(List.of("jwt"), List.of(), List.of("role"));
 
   /** The keys that select this method if the secret names none. */
-  private final List<String> selecting;
+  private final List<String> selectingKeys;
 
-  /** The keys that select it only if no method's {@link #selecting} key is present. */
-  private final List<String> suggesting;
+  /** The keys that select it only if no method's {@link #selectingKeys} key is present. */
+  private final List<String> suggestingKeys;
 
-  private final List<String> others;
+  private final List<String> otherKeys;
 
-  AuthMethod(List<String> selecting, List<String> suggesting, List<String> others) {
-    this.selecting = selecting;
-    this.suggesting = suggesting;
-    this.others = others;
+  AuthMethod(List<String> selectingKeys, List<String> suggestingKeys, List<String> otherKeys) {
+    this.selectingKeys = selectingKeys;
+    this.suggestingKeys = suggestingKeys;
+    this.otherKeys = otherKeys;
   }
 
   static Optional<AuthMethod> named(String name) {
@@ -39,8 +39,8 @@ enum AuthMethod {
   /** Returns the method that a secret's keys imply. The default is aws, which needs none. */
   static AuthMethod infer(Predicate<String> hasKey) {
     return Stream.concat(
-            Stream.of(values()).filter(method -> method.selecting.stream().anyMatch(hasKey)),
-            Stream.of(values()).filter(method -> method.suggesting.stream().anyMatch(hasKey)))
+            Stream.of(values()).filter(method -> method.selectingKeys.stream().anyMatch(hasKey)),
+            Stream.of(values()).filter(method -> method.suggestingKeys.stream().anyMatch(hasKey)))
         .findFirst()
         .orElse(AWS);
   }
@@ -48,7 +48,8 @@ enum AuthMethod {
   /** Returns the keys from which {@link #infer} concludes a method. */
   static Stream<String> credentialKeys() {
     return Stream.of(values())
-        .flatMap(method -> Stream.concat(method.selecting.stream(), method.suggesting.stream()));
+        .flatMap(
+            method -> Stream.concat(method.selectingKeys.stream(), method.suggestingKeys.stream()));
   }
 
   /** Returns all names for a message, as in "token, approle or jwt". */
@@ -65,6 +66,6 @@ enum AuthMethod {
   }
 
   Stream<String> keys() {
-    return Stream.of(selecting, suggesting, others).flatMap(List::stream);
+    return Stream.of(selectingKeys, suggestingKeys, otherKeys).flatMap(List::stream);
   }
 }

@@ -8,10 +8,10 @@ import java.util.function.UnaryOperator;
 import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
+import vaultsnapshot.core.config.IgnoredSettings;
 import vaultsnapshot.core.config.ProxySettings;
-import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * The content of a cluster's Secrets Manager secret: how to connect and log in. {@code
@@ -24,7 +24,7 @@ import vaultsnapshot.core.errors.Problems;
 public record ClusterSecret(
     Login login,
     List<X509Certificate> caCertificates,
-    UnusedSettings unused,
+    IgnoredSettings ignoredSettings,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
@@ -36,14 +36,15 @@ public record ClusterSecret(
    * The problems never quote the secret's values.
    *
    * @param json the secret's value, a JSON object whose members are strings
-   * @param naming the function that maps a JSON key of the secret to the name that error messages
-   *     show for it, such as VAULT_CACERT for ca_cert
+   * @param displayNameOf the function that maps a JSON key of the secret to the name that error
+   *     messages show for it, such as VAULT_CACERT for ca_cert
    */
-  public static ClusterSecret read(String json, UnaryOperator<String> naming, Problems problems) {
-    return ClusterSecretReader.read(json, naming, problems);
+  public static ClusterSecret read(
+      String json, UnaryOperator<String> displayNameOf, InputProblems problems) {
+    return ClusterSecretReader.read(json, displayNameOf, problems);
   }
 
-  public ClusterSecret with(UnusedSettings other) {
+  public ClusterSecret with(IgnoredSettings other) {
     return new ClusterSecret(
         login,
         caCertificates,
@@ -61,7 +62,7 @@ public record ClusterSecret(
         ? Optional.empty()
         : Optional.of(
             "Ignoring unknown keys in the Secrets Manager secret: %s. To clear this warning, remove them, or store them as tags of the secret."
-                .formatted(Problems.firstOf(ignoredKeys, ", ")));
+                .formatted(InputProblems.joinFirstTen(ignoredKeys, ", ")));
   }
 
   /** Returns the settings for a client of the nodes at {@code addresses}. */
@@ -70,7 +71,7 @@ public record ClusterSecret(
         addresses,
         proxy,
         caCertificates,
-        unused,
+        ignoredSettings,
         tlsServerName,
         allowedHosts,
         clientCertificate,

@@ -1,6 +1,6 @@
 package vaultsnapshot.core.secret;
 
-import static vaultsnapshot.core.secret.SecretKeyNames.letters;
+import static vaultsnapshot.core.secret.SecretKeyNames.normalize;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
+import vaultsnapshot.core.config.IgnoredSettings;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.config.UnusedSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -32,7 +32,7 @@ import vaultsnapshot.core.text.Json;
  */
 final class ClusterSecretReader {
 
-  private static final String HEADER_TEXT = "[!-~]+";
+  private static final String HEADER_VALUE_PATTERN = "[!-~]+";
 
   /**
    * Obsolete JSON keys that older Secrets Manager secrets may still contain, and that are ignored.
@@ -40,7 +40,8 @@ final class ClusterSecretReader {
    */
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
-  private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
+  private static final Set<String> ARRAY_VALUED_KEYS =
+      Set.of(normalize("allowed_hosts"), normalize("ca_cert"));
 
   /**
    * The secret's values by normalized JSON key. Keys are normalized because users write role_id as
@@ -52,21 +53,22 @@ final class ClusterSecretReader {
    * The JSON keys that haven't been read yet, as a map from the normalized key to the user's
    * spelling.
    */
-  private final Map<String, String> unused = new LinkedHashMap<>();
+  private final Map<String, String> unreadKeys = new LinkedHashMap<>();
 
-  private final UnaryOperator<String> naming;
-  private final Problems problems;
-  private final Set<String> usedKeys = new TreeSet<>();
+  private final UnaryOperator<String> displayNameOf;
+  private final InputProblems problems;
+  private final Set<String> requestedKeys = new TreeSet<>();
   private final Set<String> blankKeys = new HashSet<>();
 
-  private ClusterSecretReader(UnaryOperator<String> naming, Problems problems) {
-    this.naming = naming;
+  private ClusterSecretReader(UnaryOperator<String> displayNameOf, InputProblems problems) {
+    this.displayNameOf = displayNameOf;
     this.problems = problems;
   }
 
   /** Parses the secret's JSON. Use the result only if {@code problems} is empty. */
-  static ClusterSecret read(String text, UnaryOperator<String> naming, Problems problems) {
-    Optional<JsonObject> json = Json.handWritten(text);
+  static ClusterSecret read(
+      String text, UnaryOperator<String> displayNameOf, InputProblems problems) {
+    Optional<JsonObject> json = Json.parseHandWritten(text);
     if (json.isEmpty()) {
       problems.add(
           "The Secrets Manager secret",
@@ -75,9 +77,11 @@ final class ClusterSecretReader {
                   .orElse("isn't a JSON object, or has a duplicate key")
               + ". Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
     }
-    ClusterSecretReader reader = new ClusterSecretReader(naming, problems);
+    ClusterSecretReader reader = new ClusterSecretReader(displayNameOf, problems);
     json.ifPresent(object -> object.entrySet().forEach(reader::add));
-    return json.isEmpty() ? reader.connection(new Login.Token(new Secret(""))) : reader.secret();
+    return json.isEmpty()
+        ? reader.readSecretWith(new Login.Token(new Secret("")))
+        : reader.secret();
   }
 
   /**
@@ -85,13 +89,13 @@ final class ClusterSecretReader {
    * absent, because Terraform writes them for unset values.
    */
   private void add(Map.Entry<String, JsonElement> member) {
-    String key = letters(member.getKey());
+    String key = normalize(member.getKey());
     JsonElement value = member.getValue();
     if (value.isJsonPrimitive()) {
       value = new JsonPrimitive(value.getAsString());
     } else if (value.isJsonObject() && key.equals("headers")) {
       value = new JsonPrimitive(value.toString());
-    } else if (value.isJsonArray() && LISTS.contains(key)) {
+    } else if (value.isJsonArray() && ARRAY_VALUED_KEYS.contains(key)) {
       value =
           new JsonPrimitive(
               value.getAsJsonArray().asList().stream()
@@ -109,26 +113,26 @@ final class ClusterSecretReader {
       problems.add(show(member.getKey()), "is set twice, with different values. Remove one");
     }
     json.add(key, value);
-    unused.put(key, member.getKey());
+    unreadKeys.put(key, member.getKey());
   }
 
   private String show(String key) {
-    return SecretKeyNames.isSafeToLog(key) ? naming.apply(key) : "(hidden)";
+    return SecretKeyNames.isSafeToLog(key) ? displayNameOf.apply(key) : "(hidden)";
   }
 
   private boolean has(String key) {
-    return json.has(letters(key));
+    return json.has(normalize(key));
   }
 
   private ClusterSecret secret() {
     String method =
-        text("method")
+        consumeText("method")
             .map(name -> name.toLowerCase(Locale.ROOT))
             .orElseGet(() -> AuthMethod.infer(this::has).id());
-    ClusterSecret secret = connection(login(method));
+    ClusterSecret secret = readSecretWith(login(method));
     List<String> unknown = new ArrayList<>();
-    for (String key : unused.values()) {
-      if (SecretKeyNames.isRemark(key)) {
+    for (String key : unreadKeys.values()) {
+      if (SecretKeyNames.isCommentKey(key)) {
         continue;
       }
       findMistake(key, method)
@@ -136,7 +140,7 @@ final class ClusterSecretReader {
               mistake -> problems.add(show(key), mistake), () -> unknown.add(show(key)));
     }
     if (!unknown.isEmpty()) {
-      requireCompleteLogin(secret.login(), Problems.firstOf(unknown, ", "));
+      requireCompleteLogin(secret.login(), InputProblems.joinFirstTen(unknown, ", "));
     }
     return secret;
   }
@@ -145,14 +149,14 @@ final class ClusterSecretReader {
     if (SecretKeyNames.isKnown(extraKey)) {
       return Optional.of(
           "isn't used by the %s auth method, which reads %s. Remove the key, or set 'method' to an auth method that uses it"
-              .formatted(method, String.join(", ", usedKeys)));
+              .formatted(method, String.join(", ", requestedKeys)));
     }
     return SecretKeyNames.similarTo(extraKey)
-        .filter(known -> usedKeys.contains(known) && !has(known))
+        .filter(known -> requestedKeys.contains(known) && !has(known))
         .findFirst()
         .map(known ->
             "looks like a misspelling of "
-                + naming.apply(known)
+                + displayNameOf.apply(known)
                 + ". Correct the key's name. If the key is for something else, rename or remove it");
   }
 
@@ -165,91 +169,96 @@ final class ClusterSecretReader {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !has("secret_id")) {
       problems.add(
-          naming.apply("secret_id"),
+          displayNameOf.apply("secret_id"),
           problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
     } else if (login instanceof Login.Aws
         && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
       problems.add(
-          naming.apply("method"),
+          displayNameOf.apply("method"),
           problem
               + "For IAM authentication, set method to aws. Other auth methods need role_id, username, client_cert, jwt or token");
     }
   }
 
-  private ClusterSecret connection(Login login) {
+  private ClusterSecret readSecretWith(Login login) {
     Pem.Bundle cas =
-        text("ca_cert")
-            .map(pem -> Pem.caBundle(naming.apply("ca_cert"), pem, problems))
+        consumeText("ca_cert")
+            .map(pem -> Pem.caBundle(displayNameOf.apply("ca_cert"), pem, problems))
             .orElse(Pem.Bundle.EMPTY);
     return new ClusterSecret(
         login,
         cas.certificates(),
-        new UnusedSettings(cas.skipped(), Optional.empty(), List.of()),
+        new IgnoredSettings(cas.skipped(), Optional.empty(), List.of()),
         // Drop the dot of a fully qualified name, which neither SNI nor certificates contain.
-        text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\\.?", "a host name")
+        consumeText(
+                "tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\\.?", "a host name")
             .map(name -> name.replaceFirst("\\.$", "")),
-        text("allowed_hosts").stream()
+        consumeText("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))
             .flatMap(host ->
-                HostPattern.read(naming.apply("allowed_hosts"), host.strip(), problems).stream())
+                HostPattern.read(displayNameOf.apply("allowed_hosts"), host.strip(), problems)
+                    .stream())
             .toList(),
         clientCertificate(login instanceof Login.Cert),
-        text("headers")
-            .map(headers -> GatewayHeaders.read(naming.apply("headers"), headers, problems))
+        consumeText("headers")
+            .map(headers -> GatewayHeaders.read(displayNameOf.apply("headers"), headers, problems))
             .orElse(GatewayHeaders.NONE),
         // Keep this argument last, because evaluating the arguments above removes the keys that
         // they read from the map "unused".
-        unused.values().stream().map(this::show).toList());
+        unreadKeys.values().stream().map(this::show).toList());
   }
 
   private Optional<ClientCertificate> clientCertificate(boolean required) {
     List<X509Certificate> chain =
-        text("client_cert")
-            .map(pem -> Pem.certificates(naming.apply("client_cert"), pem, problems))
+        consumeText("client_cert")
+            .map(pem -> Pem.certificates(displayNameOf.apply("client_cert"), pem, problems))
             .orElse(List.of());
-    Optional<String> key = text("client_key");
+    Optional<String> key = consumeText("client_key");
     if (!has("client_cert") && key.isEmpty() && !required) {
       return Optional.empty();
     }
     for (String name : List.of("client_cert", "client_key")) {
       if (!has(name)) {
         problems.add(
-            naming.apply(name),
+            displayNameOf.apply(name),
             "is missing. A client certificate requires both the certificate and its private key");
       }
     }
-    return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
+    return key.flatMap(
+            pem -> Pem.privateKey(displayNameOf.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));
   }
 
   private Login login(String method) {
-    String mount = text("mount").orElse(method).replaceFirst("^/?auth/", "");
+    String mount = consumeText("mount").orElse(method).replaceFirst("^/?auth/", "");
     Optional<AuthMethod> known = AuthMethod.named(method);
     if (known.isEmpty()) {
-      problems.add(naming.apply("method"), "must be " + AuthMethod.choices());
-      unused.clear();
+      problems.add(displayNameOf.apply("method"), "must be " + AuthMethod.choices());
+      unreadKeys.clear();
       return new Login.Token(new Secret(""));
     }
     return switch (known.get()) {
       case TOKEN ->
           new Login.Token(
               new Secret(
-                  text("token", HEADER_TEXT, "a token without spaces")
-                      .orElseGet(() -> missing("token", method))));
+                  consumeText("token", HEADER_VALUE_PATTERN, "a token without spaces")
+                      .orElseGet(() -> reportMissing("token", method))));
       case APPROLE ->
-          new Login.AppRole(mount, required("role_id", method), text("secret_id").map(Secret::new));
+          new Login.AppRole(
+              mount, required("role_id", method), consumeText("secret_id").map(Secret::new));
       case USERPASS -> new Login.Userpass(mount, required("username", method), password(method));
       case LDAP -> new Login.Ldap(mount, required("username", method), password(method));
-      case CERT -> new Login.Cert(mount, text("role"));
+      case CERT -> new Login.Cert(mount, consumeText("role"));
       case AWS ->
           new Login.Aws(
               mount,
-              text("role"),
-              text("server_id", HEADER_TEXT, "a string without spaces"),
-              text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
+              consumeText("role"),
+              consumeText("server_id", HEADER_VALUE_PATTERN, "a string without spaces"),
+              consumeText(
+                  "sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
               blankCredentials());
-      case JWT -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
+      case JWT -> new Login.Jwt(mount, consumeText("role"), new Secret(required("jwt", method)));
     };
   }
 
@@ -258,7 +267,7 @@ final class ClusterSecretReader {
     if (has("method") || AuthMethod.AWS.keys().anyMatch(this::has)) {
       return List.of();
     }
-    return AuthMethod.credentialKeys().filter(key -> blankKeys.contains(letters(key))).toList();
+    return AuthMethod.credentialKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
   }
 
   /**
@@ -271,31 +280,32 @@ final class ClusterSecretReader {
   }
 
   private String required(String key, String method) {
-    return text(key).orElseGet(() -> missing(key, method));
+    return consumeText(key).orElseGet(() -> reportMissing(key, method));
   }
 
-  private String missing(String key, String method) {
+  private String reportMissing(String key, String method) {
     if (!has(key)) {
-      problems.add(naming.apply(key), "is missing. The " + method + " auth method requires it");
+      problems.add(
+          displayNameOf.apply(key), "is missing. The " + method + " auth method requires it");
     }
     return "";
   }
 
-  private Optional<String> text(String key, String pattern, String expected) {
-    Optional<String> text = text(key);
+  private Optional<String> consumeText(String key, String pattern, String expected) {
+    Optional<String> text = consumeText(key);
     if (text.isPresent() && !text.get().matches(pattern)) {
-      problems.add(naming.apply(key), "must be " + expected);
+      problems.add(displayNameOf.apply(key), "must be " + expected);
       return Optional.empty();
     }
     return text;
   }
 
-  private Optional<String> text(String key) {
-    usedKeys.add(key);
-    unused.remove(letters(key));
-    Optional<String> text = Json.text(json, letters(key)).map(String::strip);
+  private Optional<String> consumeText(String key) {
+    requestedKeys.add(key);
+    unreadKeys.remove(normalize(key));
+    Optional<String> text = Json.text(json, normalize(key)).map(String::strip);
     if (has(key) && text.isEmpty()) {
-      problems.add(naming.apply(key), "must be a string");
+      problems.add(displayNameOf.apply(key), "must be a string");
     }
     return text;
   }

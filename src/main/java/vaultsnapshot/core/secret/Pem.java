@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ConnectionHelp;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -50,14 +50,15 @@ public final class Pem {
 
   /**
    * Parses a certificate chain. If the text has no certificate or a damaged one, adds a problem
-   * about the setting named {@code subject}, and returns an empty list.
+   * about the setting named {@code settingName}, and returns an empty list.
    */
-  public static List<X509Certificate> certificates(String subject, String pem, Problems problems) {
-    Bundle chain = parse(subject, pem, problems);
+  public static List<X509Certificate> certificates(
+      String settingName, String pem, InputProblems problems) {
+    Bundle chain = parse(settingName, pem, problems);
     if (chain.skipped().isEmpty()) {
       return chain.certificates();
     }
-    problems.add(subject, DAMAGED);
+    problems.add(settingName, DAMAGED);
     return List.of();
   }
 
@@ -65,26 +66,26 @@ public final class Pem {
    * Parses a list of CAs, and skips those that Java can't parse. Go accepts more, such as a CA
    * without a subject. Adds a problem if none remains, because no CAs would mean the public ones.
    */
-  public static Bundle caBundle(String subject, String pem, Problems problems) {
-    Bundle bundle = parse(subject, pem, problems);
+  public static Bundle caBundle(String settingName, String pem, InputProblems problems) {
+    Bundle bundle = parse(settingName, pem, problems);
     if (bundle.certificates().isEmpty()) {
       return bundle;
     }
     Stream<String> withoutBegin =
-        END.matcher(plainText(pem))
+        END.matcher(normalize(pem))
             .results()
             .skip((long) bundle.certificates().size() + bundle.skipped().size())
-            .map(_ -> "a certificate without its BEGIN line in " + subject);
+            .map(_ -> "a certificate without its BEGIN line in " + settingName);
     return new Bundle(
         bundle.certificates(), Stream.concat(bundle.skipped().stream(), withoutBegin).toList());
   }
 
-  private static Bundle parse(String subject, String pem, Problems problems) {
+  private static Bundle parse(String settingName, String pem, InputProblems problems) {
     List<byte[]> blocks;
     try {
       blocks = blocks("CERTIFICATE", pem);
     } catch (IllegalArgumentException notBase64) {
-      problems.add(subject, DAMAGED);
+      problems.add(settingName, DAMAGED);
       return Bundle.EMPTY;
     }
     List<X509Certificate> certificates = new ArrayList<>();
@@ -97,28 +98,32 @@ public final class Pem {
                     .generateCertificate(new ByteArrayInputStream(blocks.get(i))));
       } catch (CertificateException unreadable) {
         String reason =
-            Printable.line(String.valueOf(Failures.chain(unreadable).getLast().getMessage()));
+            Printable.escapeLine(String.valueOf(Failures.chain(unreadable).getLast().getMessage()));
         skipped.add("certificate %d of %d (%s)".formatted(i + 1, blocks.size(), reason));
       }
     }
     if (certificates.isEmpty()) {
       problems.add(
-          subject,
+          settingName,
           skipped.isEmpty()
               ? "contains no certificate. Use PEM with -----BEGIN CERTIFICATE-----"
               : "contains no certificate that Java can parse: %s. %s"
-                  .formatted(Problems.firstOf(skipped, ", "), ConnectionHelp.SEE_TABLE));
+                  .formatted(
+                      InputProblems.joinFirstTen(skipped, ", "),
+                      ConnectionHelp.SEE_TROUBLESHOOTING));
       return Bundle.EMPTY;
     }
     return new Bundle(
-        List.copyOf(certificates), skipped.stream().map(one -> one + " in " + subject).toList());
+        List.copyOf(certificates),
+        skipped.stream().map(one -> one + " in " + settingName).toList());
   }
 
   /**
    * Parses an unencrypted private key in PKCS#8, PKCS#1 or SEC 1. If the PEM text has no such key,
-   * adds a problem about the setting named {@code subject}, and returns empty.
+   * adds a problem about the setting named {@code settingName}, and returns empty.
    */
-  public static Optional<PrivateKey> privateKey(String subject, Secret pem, Problems problems) {
+  public static Optional<PrivateKey> privateKey(
+      String settingName, Secret pem, InputProblems problems) {
     Optional<PrivateKey> key = Optional.empty();
     try {
       key =
@@ -128,7 +133,7 @@ public final class Pem {
     }
     if (key.isEmpty()) {
       problems.add(
-          subject,
+          settingName,
           "isn't an unencrypted RSA, EC or Ed25519 private key in PEM. If it is encrypted, convert it with: openssl pkcs8 -topk8 -nocrypt -in key.pem -out key8.pem");
     }
     return key;
@@ -162,14 +167,14 @@ public final class Pem {
   private static List<byte[]> blocks(String label, String pem) {
     String begin = "-----BEGIN " + label + "-----";
     return Pattern.compile(begin + "(?:([^-]*)-----END " + label + "-----)?")
-        .matcher(plainText(pem))
+        .matcher(normalize(pem))
         .results()
         .map(block -> Optional.ofNullable(block.group(1)).orElse("(no end)"))
         .map(base64 -> Base64.getDecoder().decode(base64.replaceAll("[\\s\\p{Z}]", "")))
         .toList();
   }
 
-  private static String plainText(String pem) {
+  private static String normalize(String pem) {
     String text = pem.replaceAll("(\\\\+[rn])+", "\n");
     return text.stripLeading().startsWith("LS0tLS1")
         ? new String(Base64.getMimeDecoder().decode(text), StandardCharsets.US_ASCII)

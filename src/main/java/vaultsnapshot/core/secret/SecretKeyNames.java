@@ -39,17 +39,17 @@ final class SecretKeyNames {
    * Normalizes a JSON key, so that spellings such as {@code role_id}, {@code roleId} and {@code
    * VAULT_ROLE_ID} become the same string.
    */
-  static String letters(String key) {
+  static String normalize(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
   }
 
   /** Returns whether the key holds text for people, and so is never a misspelled credential. */
-  static boolean isRemark(String key) {
-    return REMARKS.contains(letters(key));
+  static boolean isCommentKey(String key) {
+    return REMARKS.contains(normalize(key));
   }
 
   static boolean isKnown(String key) {
-    return KNOWN.stream().map(SecretKeyNames::letters).anyMatch(letters(key)::equals);
+    return KNOWN.stream().map(SecretKeyNames::normalize).anyMatch(normalize(key)::equals);
   }
 
   /**
@@ -57,14 +57,14 @@ final class SecretKeyNames {
    * distance of two, after normalization.
    */
   static Stream<String> similarTo(String key) {
-    String given = letters(key);
-    return KNOWN.stream().filter(known -> isWithin(MAX_EDITS, given, letters(known)));
+    String given = normalize(key);
+    return KNOWN.stream().filter(known -> isWithin(MAX_EDITS, given, normalize(known)));
   }
 
   static boolean isSafeToLog(String key) {
     return key.matches("[A-Za-z_ -]{1,32}")
-        && (isRemark(key)
-            || COMMON_WORDS.matcher(letters(key)).matches()
+        && (isCommentKey(key)
+            || COMMON_WORDS.matcher(normalize(key)).matches()
             || similarTo(key).findAny().isPresent());
   }
 

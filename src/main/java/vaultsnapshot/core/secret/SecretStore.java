@@ -12,10 +12,10 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import vaultsnapshot.core.aws.AwsHttpClients;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.TextDecoder;
 
 /**
@@ -45,7 +45,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
 
   @Override
   public ClusterSecret read(Instant deadline) throws ExplainedException {
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     GetSecretValueResponse response = fetch(deadline);
     if (response.secretString() == null && response.secretBinary() == null) {
       throw new ExplainedException(
@@ -68,8 +68,8 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
       return client.getSecretValue(request ->
           request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
     } catch (AwsServiceException error) {
-      AwsAnswer answer = new AwsAnswer(error);
-      throw failure(answer.describe() + advice(answer), error);
+      AwsErrorResponse response = new AwsErrorResponse(error);
+      throw failure(response.describe() + advice(response), error);
     } catch (SdkClientException failure) {
       throw failure(
           AwsSettingsError.explain(failure)
@@ -92,13 +92,13 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
         "The Secrets Manager secret " + secretId + " couldn't be read: " + reason + ".", cause);
   }
 
-  private static String advice(AwsAnswer answer) {
-    if (answer.message().contains("staging label")) {
+  private static String advice(AwsErrorResponse response) {
+    if (response.message().contains("staging label")) {
       return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
-    } else if (answer.code().startsWith("ResourceNotFoundException")) {
+    } else if (response.code().startsWith("ResourceNotFoundException")) {
       return ". Correct CREDENTIALS_SECRET (stack parameter CredentialsSecretArn). For a secret in another account or Region, use the full ARN";
-    } else if (answer.code().startsWith("AccessDenied")
-        || answer.code().startsWith("DecryptionFailure")) {
+    } else if (response.code().startsWith("AccessDenied")
+        || response.code().startsWith("DecryptionFailure")) {
       return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key. The stack parameter CredentialsSecretArn must be the full ARN, which ends with the six random characters that Secrets Manager appends to the secret's name";
     }
     return "";

@@ -18,9 +18,10 @@ import vaultsnapshot.core.text.Printable;
  * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
  * object into a string.
  *
- * @param forPeople whether to write only warnings and errors, as plain sentences instead of JSON
+ * @param isPlainText whether to write only warnings and errors, as plain sentences instead of JSON
  */
-public record Log(PrintStream out, InstantSource clock, List<LogField> context, boolean forPeople) {
+public record Log(
+    PrintStream out, InstantSource clock, List<LogField> context, boolean isPlainText) {
   enum Level {
     INFO,
     WARN,
@@ -37,14 +38,14 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
   }
 
   /** Returns a log for a terminal, which writes only warnings and errors, as plain sentences. */
-  public static Log toPeople(PrintStream out, InstantSource clock) {
+  public static Log toTerminal(PrintStream out, InstantSource clock) {
     return new Log(out, clock, List.of(), true);
   }
 
   /** Returns a log that adds these fields to every line. */
   public Log with(LogField... fields) {
     return new Log(
-        out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), forPeople);
+        out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), isPlainText);
   }
 
   /** Logs an event of normal operation. */
@@ -81,7 +82,7 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
    * Logs an exception with its stack trace if it indicates a bug, which is any exception but an
    * IOException. Use this where the caller already reports the exception's message in another way.
    */
-  public void ifBug(String message, Exception failure) {
+  public void errorIfBug(String message, Exception failure) {
     if (!(failure instanceof IOException)) {
       unexpected(message, failure);
     }
@@ -90,7 +91,7 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
   private JsonObject failureLine(
       Level level, String message, Throwable failure, LogField... fields) {
     JsonObject line = line(level, message, fields);
-    line.addProperty("error", forPeople ? Failures.message(failure) : FailureText.chain(failure));
+    line.addProperty("error", isPlainText ? Failures.message(failure) : FailureText.chain(failure));
     return line;
   }
 
@@ -111,11 +112,11 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
    * separate log event. This also keeps the lines of several threads from interleaving.
    */
   void write(JsonObject line) {
-    if (forPeople && Json.text(line, "level").orElse("").equals(Level.INFO.name())) {
+    if (isPlainText && Json.text(line, "level").orElse("").equals(Level.INFO.name())) {
       return;
     }
-    String text = forPeople ? sentence(line) : line.toString();
-    out.writeBytes((Printable.line(text) + "\n").getBytes(StandardCharsets.UTF_8));
+    String text = isPlainText ? sentence(line) : line.toString();
+    out.writeBytes((Printable.escapeLine(text) + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
   }
 

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
  */
 public final class Json {
   /**
-   * The deepest nesting that {@link #object(String)} accepts. The limit is above the 500 levels
-   * that Vault allows in a secret by default, and below the 3,000 levels at which comparing values
-   * with Gson overflows the stack.
+   * The deepest nesting that {@link #parseObject(String)} accepts. The limit is above the 500
+   * levels that Vault allows in a secret by default, and below the 3,000 levels at which comparing
+   * values with Gson overflows the stack.
    */
   public static final int MAX_DEPTH = 1_000;
 
@@ -97,8 +97,8 @@ public final class Json {
    * Parses a JSON object. Returns empty if the text isn't valid JSON (RFC 8259), has a duplicate
    * top-level key, continues after the object, or is nested deeper than {@link #MAX_DEPTH} levels.
    */
-  public static Optional<JsonObject> object(String text) {
-    return object(text, STRICT).or(() -> objectWithLongNumbers(text));
+  public static Optional<JsonObject> parseObject(String text) {
+    return parseObject(text, STRICT).or(() -> objectWithLongNumbers(text));
   }
 
   /**
@@ -122,7 +122,7 @@ public final class Json {
             });
     return numbers.isEmpty()
         ? Optional.empty()
-        : object(shorter, STRICT).map(object -> replace(object, numbers).getAsJsonObject());
+        : parseObject(shorter, STRICT).map(object -> replace(object, numbers).getAsJsonObject());
   }
 
   private static JsonElement replace(JsonElement element, Map<String, JsonPrimitive> numbers) {
@@ -166,15 +166,15 @@ public final class Json {
    * Parses a JSON object that a person wrote. Its strings may contain line breaks, and the whole
    * object may be encoded a second time, as a JSON string.
    */
-  public static Optional<JsonObject> handWritten(String text) {
-    return object(text, HAND_WRITTEN)
+  public static Optional<JsonObject> parseHandWritten(String text) {
+    return parseObject(text, HAND_WRITTEN)
         .or(() ->
-            object("{\"text\":" + text + "}", HAND_WRITTEN)
+            parseObject("{\"text\":" + text + "}", HAND_WRITTEN)
                 .flatMap(wrapper -> text(wrapper, "text"))
-                .flatMap(inner -> object(inner, HAND_WRITTEN)));
+                .flatMap(inner -> parseObject(inner, HAND_WRITTEN)));
   }
 
-  private static Optional<JsonObject> object(String text, Gson gson) {
+  private static Optional<JsonObject> parseObject(String text, Gson gson) {
     if (!text.stripLeading().startsWith("{")) {
       return Optional.empty();
     }
@@ -201,8 +201,8 @@ public final class Json {
    * Returns the string at {@code name} with its line breaks and other control characters escaped,
    * or empty if there is no such string.
    */
-  public static Optional<String> line(JsonObject object, String name) {
-    return text(object, name).map(Printable::line);
+  public static Optional<String> printableText(JsonObject object, String name) {
+    return text(object, name).map(Printable::escapeLine);
   }
 
   /** Returns the integer at {@code name}, or empty if there is none or it doesn't fit a long. */

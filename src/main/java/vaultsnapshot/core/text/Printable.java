@@ -24,14 +24,14 @@ public final class Printable {
   private Printable() {}
 
   /** Replaces line breaks and other control characters with JSON-style Unicode escapes. */
-  public static String line(String text) {
+  public static String escapeLine(String text) {
     return isPlain(text, false) ? text : escape(IN_LINE, text);
   }
 
   /**
    * Replaces control characters with JSON-style Unicode escapes, but keeps line breaks and tabs.
    */
-  public static String lines(String text) {
+  public static String escapeKeepingLineBreaks(String text) {
     return isPlain(text, true) ? text : escape(IN_LINES, text);
   }
 

@@ -33,7 +33,7 @@ public final class RecordJson {
           .registerTypeAdapter(Instant.class, writeAs(Instant::toString))
           .registerTypeAdapter(Duration.class, writeAs(Duration::toMillis))
           .registerTypeAdapter(Optional.class, writeAs((Optional<?> value) -> value.orElse(null)))
-          .registerTypeHierarchyAdapter(Enum.class, writeAs(RecordJson::label))
+          .registerTypeHierarchyAdapter(Enum.class, writeAs(RecordJson::jsonName))
           .registerTypeAdapter(
               Instant.class, readWith((json, _, _) -> Instant.parse(json.getAsString())))
           .registerTypeAdapter(
@@ -60,7 +60,7 @@ public final class RecordJson {
   }
 
   /** Converts a Java record or a map to a JSON object. */
-  public static JsonObject tree(Object value) {
+  public static JsonObject toObject(Object value) {
     return GSON.toJsonTree(value).getAsJsonObject();
   }
 
@@ -68,14 +68,14 @@ public final class RecordJson {
    * Returns a report as indented JSON, with the members "status" and "passed", followed by the
    * members of {@code fields}, which is a Java record or a map.
    */
-  public static String printResult(String status, boolean passed, Object fields) {
+  public static String formatResult(String status, boolean passed, Object fields) {
     JsonObject json = Json.of("status", status, "passed", passed);
-    json.asMap().putAll(tree(fields).asMap());
-    return print(json);
+    json.asMap().putAll(toObject(fields).asMap());
+    return format(json);
   }
 
   /** Returns {@code json} as indented text with a line break at the end. */
-  public static String print(JsonElement json) {
+  public static String format(JsonElement json) {
     return GSON.toJson(json) + "\n";
   }
 
@@ -93,14 +93,14 @@ public final class RecordJson {
    * Returns the string that represents an enum constant in JSON, such as {@code already-stored} for
    * {@code ALREADY_STORED}.
    */
-  public static String label(Enum<?> constant) {
+  public static String jsonName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static Enum<?> constant(String label, Type type) {
     return Stream.of(((Class<?>) type).getEnumConstants())
         .map(Enum.class::cast)
-        .filter(constant -> label(constant).equals(label))
+        .filter(constant -> jsonName(constant).equals(label))
         .findFirst()
         .orElseThrow(() -> new JsonParseException("the value '" + label + "' is unknown"));
   }

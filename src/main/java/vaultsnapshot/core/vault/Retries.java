@@ -23,7 +23,7 @@ public final class Retries {
   public static final List<Duration> FOR_SNAPSHOTS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
 
-  private final List<Duration> pauses;
+  private final List<Duration> delays;
   private final InstantSource clock;
   private final Sleeper sleeper;
   private final Log log;
@@ -32,8 +32,8 @@ public final class Retries {
   private int attempts = 1;
 
   public Retries(
-      List<Duration> pauses, InstantSource clock, Sleeper sleeper, Log log, Instant deadline) {
-    this.pauses = pauses;
+      List<Duration> delays, InstantSource clock, Sleeper sleeper, Log log, Instant deadline) {
+    this.delays = delays;
     this.clock = clock;
     this.sleeper = sleeper;
     this.log = log;
@@ -47,7 +47,7 @@ public final class Retries {
 
   /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
   public <T> T run(Task<T> task) throws IOException, InterruptedException {
-    for (Duration pauseLength : pauses) {
+    for (Duration pauseLength : delays) {
       Instant start = clock.instant();
       try {
         return task.run();

@@ -30,14 +30,15 @@ public final class SnapshotDownload extends BulkReadInputStream {
    */
   SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
     if (response.status() != 200) {
-      throw response.read().failure();
+      throw response.read().toException();
     }
     String type = response.header("Content-Type").orElse("");
     if (type.contains("html")) {
-      throw response.notFromVault("a web page");
+      throw response.notFromVaultError("a web page");
     }
     if (!type.contains("gzip")) {
-      throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");
+      throw VaultOperation.SNAPSHOT.missingContentError(
+          response.address(), "snapshot (application/gzip)");
     }
     this.response = response;
     this.in = response.body();
@@ -81,9 +82,9 @@ public final class SnapshotDownload extends BulkReadInputStream {
   }
 
   private VaultException failure(String why, IOException cause) {
-    return VaultException.broken(
+    return VaultException.connectionFailed(
         "%sthe download stopped after %s bytes: %s"
-            .formatted(VaultOperation.SNAPSHOT.at(response.address()), bytes, why),
+            .formatted(VaultOperation.SNAPSHOT.errorPrefix(response.address()), bytes, why),
         cause);
   }
 }

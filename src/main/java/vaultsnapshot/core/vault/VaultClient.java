@@ -95,16 +95,16 @@ public final class VaultClient implements AutoCloseable {
    * Returns a copy of this client with another deadline. The two share their connections, so
    * closing either closes both.
    */
-  public VaultClient until(Instant deadline) {
-    return new VaultClient(sender.until(deadline), awsSigner);
+  public VaultClient withDeadline(Instant deadline) {
+    return new VaultClient(sender.withDeadline(deadline), awsSigner);
   }
 
   /**
    * Returns a copy of this client that waits and retries as {@code wait} specifies when a rate
    * limit quota rejects a request. By default, a client doesn't retry such requests.
    */
-  public VaultClient with(RateLimitWait wait) {
-    return new VaultClient(sender.with(wait), awsSigner);
+  public VaultClient withRateLimitWait(RateLimitWait wait) {
+    return new VaultClient(sender.withRateLimitWait(wait), awsSigner);
   }
 
   /** Returns a copy of this client whose requests only the pinned node may receive, if any. */
@@ -174,10 +174,12 @@ public final class VaultClient implements AutoCloseable {
    * @return a copy of {@code node} with the higher of its previous index and the new index
    * @throws VaultException if the node no longer leads the cluster
    */
-  public ActiveNode refreshRaftIndex(ActiveNode node) throws VaultException, InterruptedException {
-    LeaderStatus leadership = new NodeStatusReader(sender).findLeader(node.address());
+  public ActiveNode requireStillActive(ActiveNode node)
+      throws VaultException, InterruptedException {
+    LeaderStatus leadership =
+        new NodeStatusReader(sender).readLeaderStatusPreferringActive(node.address());
     if (!leadership.isLeader()) {
-      throw ActiveNodePin.lostAt(node.address());
+      throw ActiveNodePin.noLongerActiveError(node.address());
     }
     return node.withIndexAtLeast(leadership.appliedIndex());
   }
@@ -188,12 +190,11 @@ public final class VaultClient implements AutoCloseable {
    * for each connection doesn't count, because the client keeps using its connection to the active
    * node.
    */
-  public boolean alternatesWithStandbys(ActiveNode node)
-      throws VaultException, InterruptedException {
-    refreshRaftIndex(node);
+  public boolean isBalancedPerRequest(ActiveNode node) throws VaultException, InterruptedException {
+    requireStillActive(node);
     try {
       for (int i = 0; i < PROBES_OF_BALANCER; i++) {
-        if (!new NodeStatusReader(sender).leadership(node.address()).isLeader()) {
+        if (!new NodeStatusReader(sender).readLeaderStatus(node.address()).isLeader()) {
           return true;
         }
       }
@@ -216,12 +217,12 @@ public final class VaultClient implements AutoCloseable {
    * two differ only if the node advertises a configured gateway without its path prefix. The result
    * is then the gateway's first configured address.
    */
-  public URI locate(URI reported) {
-    return sender.trustedHosts().locate(reported).getFirst();
+  public URI reachableAddressOf(URI reported) {
+    return sender.trustedHosts().addressesFor(reported).getFirst();
   }
 
   /** Returns whether the server's binary includes the web UI at {@code /ui}. */
-  public boolean hasWebPage(URI node) throws VaultException, InterruptedException {
+  public boolean hasWebUi(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
     // A server built without the UI also responds with 200, and a page that explains how to get it.
     return response.status() == 200 && !response.body().contains("is not available in this binary");
@@ -244,7 +245,7 @@ public final class VaultClient implements AutoCloseable {
   public VaultSession login(ActiveNode node, Login login)
       throws VaultException, InterruptedException {
     return new VaultSession(
-        this, node, new LoginApi(sender, awsSigner).token(node.address(), login));
+        this, node, new LoginApi(sender, awsSigner).logIn(node.address(), login));
   }
 
   @Override

@@ -12,7 +12,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.core.vault.login.VaultToken;
 
@@ -20,24 +20,24 @@ import vaultsnapshot.core.vault.login.VaultToken;
 public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
 
   /** Returns the same session with another deadline. */
-  public VaultSession until(Instant deadline) {
-    return new VaultSession(vault.until(deadline), node, token);
+  public VaultSession withDeadline(Instant deadline) {
+    return new VaultSession(vault.withDeadline(deadline), node, token);
   }
 
   /** Returns the same session with a deadline that is this long from now. */
-  public VaultSession within(Duration limit) {
-    return until(Instant.now().plus(limit));
+  public VaultSession withTimeout(Duration limit) {
+    return withDeadline(Instant.now().plus(limit));
   }
 
-  public VaultSession with(RateLimitWait wait) {
-    return new VaultSession(vault.with(wait), node, token);
+  public VaultSession withRateLimitWait(RateLimitWait wait) {
+    return new VaultSession(vault.withRateLimitWait(wait), node, token);
   }
 
   /**
    * Returns a copy of this session that sends its requests to {@code active}, for use after the
    * active node has changed.
    */
-  public VaultSession at(ActiveNode active) {
+  public VaultSession withActiveNode(ActiveNode active) {
     return new VaultSession(vault, active, token);
   }
 
@@ -45,19 +45,20 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * Returns the token's capabilities on {@code path} (without {@code /v1/}), such as {@code read},
    * {@code root} or {@code deny}.
    */
-  public List<String> capabilities(String path) throws VaultException, InterruptedException {
+  public List<String> readCapabilities(String path) throws VaultException, InterruptedException {
     VaultRequest request =
         request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
     List<String> names = Json.texts(vault.sender().sendForJson(node.address(), request), path);
     if (names.isEmpty()) {
-      throw VaultOperation.CAPABILITIES.missing(node.address(), "list for " + path);
+      throw VaultOperation.CAPABILITIES.missingContentError(node.address(), "list for " + path);
     }
     return names;
   }
 
   /** Returns whether the token has a capability, such as {@code update}, on this path. */
-  public boolean may(String capability, String path) throws VaultException, InterruptedException {
-    return !Collections.disjoint(capabilities(path), List.of("root", capability));
+  public boolean hasCapability(String capability, String path)
+      throws VaultException, InterruptedException {
+    return !Collections.disjoint(readCapabilities(path), List.of("root", capability));
   }
 
   /**
@@ -77,7 +78,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * Looks up the token's expiry and use limit. If the token has a use limit, this request consumes
    * one use.
    */
-  public TokenStatus tokenStatus() throws VaultException, InterruptedException {
+  public TokenStatus lookUpToken() throws VaultException, InterruptedException {
     return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).requireData());
   }
 
@@ -86,13 +87,13 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * renews it instead, so that it doesn't expire before the next backup. Works even if this thread
    * was interrupted.
    */
-  public RevocationResult end() throws InterruptedException {
+  public SessionEndResult end() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
     try {
       return switch (token.kind()) {
         case GIVEN, STORED -> renew();
         case BATCH ->
-            new RevocationResult.NotNeeded(
+            new SessionEndResult.NotNeeded(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
         case SERVICE, LIMITED -> revoke();
       };
@@ -103,11 +104,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  private RevocationResult renew() throws InterruptedException {
+  private SessionEndResult renew() throws InterruptedException {
     try {
-      TokenStatus status = tokenStatus();
-      if (status.isLimited() || !status.expires()) {
-        return new RevocationResult.NotNeeded(
+      TokenStatus status = lookUpToken();
+      if (status.hasUseLimit() || !status.expires()) {
+        return new SessionEndResult.NotNeeded(
             "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException unknown) {
@@ -116,10 +117,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
     try {
       send(VaultOperation.RENEW).requireSuccess();
-      return new RevocationResult.NotNeeded(
+      return new SessionEndResult.NotNeeded(
           "The token comes from the Secrets Manager secret. Each run renews the token instead of revoking it, because the next backup reuses it.");
     } catch (VaultException failure) {
-      return new RevocationResult.NotRenewed(failure.getMessage());
+      return new SessionEndResult.NotRenewed(failure.getMessage());
     }
   }
 
@@ -127,14 +128,16 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * Revokes the token. After a failure, retries at the current active node, because the leader may
    * have changed.
    */
-  private RevocationResult revoke() throws InterruptedException {
+  private SessionEndResult revoke() throws InterruptedException {
     Instant now = Instant.now();
     Duration half = Duration.between(now, vault.sender().deadline()).dividedBy(2);
-    RevocationResult result = until(now.plus(half)).revokeAtNode();
-    if (result instanceof RevocationResult.Failed) {
+    SessionEndResult result = withDeadline(now.plus(half)).revokeAtNode();
+    if (result instanceof SessionEndResult.Failed) {
       try {
         ActiveNode active = vault.findActiveNode();
-        return active.clusterId().equals(node.clusterId()) ? at(active).revokeAtNode() : result;
+        return active.clusterId().equals(node.clusterId())
+            ? withActiveNode(active).revokeAtNode()
+            : result;
       } catch (VaultException notFound) {
         // No active node was found. Report the first attempt's result, which says why the
         // revocation failed.
@@ -143,15 +146,15 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return result;
   }
 
-  private RevocationResult revokeAtNode() throws InterruptedException {
+  private SessionEndResult revokeAtNode() throws InterruptedException {
     try {
       send(VaultOperation.REVOKE).requireSuccess();
-      return new RevocationResult.Revoked();
+      return new SessionEndResult.Revoked();
     } catch (VaultException failure) {
       return token.kind() == VaultToken.Kind.LIMITED && !failure.canRetry()
-          ? new RevocationResult.NotNeeded(
+          ? new SessionEndResult.NotNeeded(
               "Vault revokes the token automatically when it reaches its use limit.")
-          : new RevocationResult.Failed(failure.getMessage());
+          : new SessionEndResult.Failed(failure.getMessage());
     }
   }
 

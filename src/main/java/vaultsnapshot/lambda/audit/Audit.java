@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.backup.Backup;
-import vaultsnapshot.core.catalog.DueSnapshots;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ReplicaCopy;
-import vaultsnapshot.core.catalog.SharedFolder;
+import vaultsnapshot.core.catalog.ReplicationStatus;
+import vaultsnapshot.core.catalog.RetentionTier;
+import vaultsnapshot.core.catalog.SharedPrefixCheck;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.Version;
@@ -29,7 +29,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
-import vaultsnapshot.lambda.audit.ReadBack.Candidate;
+import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
 import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
@@ -52,7 +52,7 @@ public final class Audit {
    */
   private static final Duration RESERVE = Duration.ofSeconds(10);
 
-  private static final String COPY = "replica";
+  private static final String REPLICATION = "replica";
 
   private final Log log;
   private final InstantSource clock;
@@ -62,7 +62,7 @@ public final class Audit {
 
   private final ProblemList problems;
   private Optional<AuditRecord> previous = Optional.empty();
-  private Optional<ReplicaCopy> copy = Optional.empty();
+  private Optional<ReplicationStatus> replication = Optional.empty();
 
   /**
    * Creates an audit, to be run once. It ends by the catalog's deadline.
@@ -85,13 +85,14 @@ public final class Audit {
    *
    * @throws IOException if the bucket couldn't be listed
    */
-  public SnapshotAge age() throws IOException, InterruptedException {
+  public SnapshotAge readAge() throws IOException, InterruptedException {
     Optional<SnapshotName> newest =
-        catalog.listFolder().scheduled().stream().map(ListedSnapshot::name).findFirst();
+        catalog.readListing().scheduledOrElseAll().stream().map(ListedSnapshot::name).findFirst();
     return new SnapshotAge(
         settings.cluster(),
         newest.isPresent()
-            ? Optional.of(new SnapshotAge.Newest(newest.get().key(), catalog.takenAt(newest.get())))
+            ? Optional.of(
+                new SnapshotAge.Newest(newest.get().key(), catalog.readTakenAt(newest.get())))
             : Optional.empty(),
         now());
   }
@@ -114,42 +115,42 @@ public final class Audit {
   }
 
   private AuditReport run(boolean storeRecord) throws IOException, InterruptedException {
-    SnapshotListing folder = catalog.listFolder();
-    AuditRecords records = new AuditRecords(catalog, folder);
-    AuditRecords.History history = records.read(now(), problems);
+    SnapshotListing listing = catalog.readListing();
+    AuditRecords records = new AuditRecords(catalog, listing);
+    AuditRecords.EarlierAudits history = records.read(now(), problems);
     previous = history.previous();
     previous.ifPresent(problems::markAsKnown);
 
     ReadBack readBack =
-        new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
-    AuditRecord record = runChecks(folder, history, readBack);
+        new ReadBack(catalog.withDeadline(catalog.bucket().deadline().minus(RESERVE)), log, clock);
+    AuditRecord record = runChecks(listing, history, readBack);
 
-    if (storeRecord && history.mayContinue()) {
-      problems.check(records.prefix(), () -> records.store(record));
+    if (storeRecord && history.mayStoreRecord()) {
+      problems.tryCheck(records.prefix(), () -> records.store(record));
     }
     return new AuditReport(
         settings.cluster(),
-        folder.snapshots().size(),
+        listing.snapshots().size(),
         problems.all(),
         problems.newCount(),
-        readBack.keys(),
+        readBack.keysRead(),
         readBack.postponedCount());
   }
 
   /** Adds each check's findings to {@link #problems}, and returns the record for the next audit. */
   private AuditRecord runChecks(
-      SnapshotListing folder, AuditRecords.History history, ReadBack readBack)
+      SnapshotListing listing, AuditRecords.EarlierAudits history, ReadBack readBack)
       throws InterruptedException {
-    checkObjects(folder);
+    checkListing(listing);
     checkBucket();
-    problems.check(COPY, () -> checkCopy(folder));
-    List<Loss> losses = checkRetention(folder, history);
-    List<Candidate> snapshots = checkTags(folder);
+    problems.tryCheck(REPLICATION, () -> checkReplication(listing));
+    List<Loss> losses = checkRetention(listing, history);
+    List<TrackedSnapshot> snapshots = checkTags(listing);
     SpareKeyCheck spareKeys = checkSpareKeys();
     List<AuditedSnapshot> audited = verifySnapshots(snapshots, readBack);
     // These two checks use what the verification has read from the newest snapshot.
-    Optional<SealEntries> seal = checkSeal(folder, readBack, spareKeys);
-    List<String> unknownContent = checkContent(folder, readBack);
+    Optional<SealFingerprint> seal = checkSeal(listing, readBack, spareKeys);
+    List<String> unknownContent = checkContent(listing, readBack);
 
     return new AuditRecord(
         now(),
@@ -160,26 +161,27 @@ public final class Audit {
         spareKeys.known(),
         seal,
         unknownContent,
-        copy,
+        replication,
         Optional.of(Version.NUMBER),
         settings.retentionDays().map(RetentionDays::text),
         readBack.postponed());
   }
 
-  private void checkObjects(SnapshotListing folder) throws InterruptedException {
-    List<ListedSnapshot> snapshots = folder.snapshots();
+  private void checkListing(SnapshotListing listing) throws InterruptedException {
+    List<ListedSnapshot> snapshots = listing.snapshots();
     if (snapshots.isEmpty()) {
       problems.add(
           ProblemCode.NO_SNAPSHOT,
           catalog.keyPrefix(),
           "The bucket contains no snapshot of this cluster. Run 'vault-snapshot check' and fix the problems that it reports.");
     }
-    DueSnapshots due = new DueSnapshots(catalog, folder, settings.retentionDays().orElseThrow());
-    List<Candidate> candidates = candidates(snapshots, previous);
-    for (Candidate snapshot : candidates) {
-      checkReceipt(snapshot, due);
+    SnapshotExpiry expiry =
+        new SnapshotExpiry(catalog, listing, settings.retentionDays().orElseThrow());
+    List<TrackedSnapshot> tracked = candidates(snapshots, previous);
+    for (TrackedSnapshot snapshot : tracked) {
+      checkReceipt(snapshot, expiry);
     }
-    for (ListedSnapshot listed : folder.misdated()) {
+    for (ListedSnapshot listed : listing.misdated()) {
       problems.add(
           ProblemCode.SNAPSHOT_MISDATED,
           listed.name().key(),
@@ -199,18 +201,20 @@ public final class Audit {
                     .formatted(storageClass)));
     Consumer<String> report =
         problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
-    RecentKeyCheck keys = new RecentKeyCheck(catalog, candidates, problems);
-    problems.check(
-        catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem(keys).ifPresent(report));
-    problems.check("incomplete uploads", this::checkUploads);
+    RecentKmsKeyCheck keys = new RecentKmsKeyCheck(catalog, tracked, problems);
+    problems.tryCheck(
+        catalog.keyPrefix(),
+        () -> new SharedPrefixCheck(catalog).findProblem(keys).ifPresent(report));
+    problems.tryCheck("incomplete uploads", this::checkUploads);
   }
 
-  private void checkReceipt(Candidate snapshot, DueSnapshots due) throws InterruptedException {
+  private void checkReceipt(TrackedSnapshot snapshot, SnapshotExpiry expiry)
+      throws InterruptedException {
     ListedSnapshot listed = snapshot.listed();
     SnapshotName name = listed.name();
     if (!listed.hasReceipt()
         && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())
-        && !isExpiring(snapshot, due)) {
+        && !isExpiring(snapshot, expiry)) {
       problems.add(
           ProblemCode.RECEIPT_MISSING,
           name.key(),
@@ -226,15 +230,15 @@ public final class Audit {
    * previous one. An expired snapshot can take the place of a deleted weekly or monthly one before
    * S3 removes it.
    */
-  private static boolean isExpiring(Candidate snapshot, DueSnapshots due)
+  private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {
     SnapshotName name = snapshot.listed().name();
-    boolean wasDue = snapshot.audited().tag().equals(Optional.of(Tier.HOURLY.tagValue()));
-    return (wasDue || due.isDue(name)) && due.isTaggedToExpire(name);
+    boolean wasDue = snapshot.audited().tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
+    return (wasDue || expiry.mayHaveExpired(name)) && expiry.isTaggedToExpire(name);
   }
 
   private void checkUploads() throws IOException, InterruptedException {
-    for (MultipartUpload upload : catalog.bucket().uploads().unfinished()) {
+    for (MultipartUpload upload : catalog.bucket().uploads().listUnfinished()) {
       if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
         problems.add(
             ProblemCode.INCOMPLETE_UPLOAD,
@@ -251,7 +255,7 @@ public final class Audit {
   }
 
   private void checkBucket() throws InterruptedException {
-    for (BucketCheck.Finding finding : new BucketCheck(catalog.bucket()).findings()) {
+    for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).findings()) {
       SetupReport.Check check = finding.check();
       if (check.result() != SetupReport.Result.PASSED) {
         problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
@@ -259,7 +263,7 @@ public final class Audit {
     }
   }
 
-  private void checkCopy(SnapshotListing folder) throws IOException, InterruptedException {
+  private void checkReplication(SnapshotListing listing) throws IOException, InterruptedException {
     if (replica.isEmpty()) {
       return;
     }
@@ -269,34 +273,37 @@ public final class Audit {
         previous
             .flatMap(AuditRecord::copy)
             .filter(known -> known.replica().equals(replica.get()))
-            .map(ReplicaCopy::expectedSince)
+            .map(ReplicationStatus::expectedSince)
             .orElse(now());
     // Set the replication status before asking S3, so that the audit's record keeps the start time
     // even if the request fails.
-    copy = Optional.of(new ReplicaCopy(replica.get(), since, ReplicaCopy.State.WAITING));
-    copy = Optional.of(ReplicaCopy.check(catalog, folder, replica.get(), since, now()));
-    List<String> facts = List.of(replica.get(), RecordJson.label(copy.get().state()));
-    copy.get()
+    replication =
+        Optional.of(new ReplicationStatus(replica.get(), since, ReplicationStatus.State.WAITING));
+    replication =
+        Optional.of(ReplicationStatus.check(catalog, listing, replica.get(), since, now()));
+    List<String> facts = List.of(replica.get(), RecordJson.jsonName(replication.get().state()));
+    replication
+        .get()
         .problem()
-        .ifPresent(problem -> problems.add(ProblemCode.REPLICATION, COPY, facts, problem));
+        .ifPresent(problem -> problems.add(ProblemCode.REPLICATION, REPLICATION, facts, problem));
   }
 
-  private List<Loss> checkRetention(SnapshotListing folder, AuditRecords.History history)
+  private List<Loss> checkRetention(SnapshotListing listing, AuditRecords.EarlierAudits history)
       throws InterruptedException {
     RetentionCheck retention =
         new RetentionCheck(
-            catalog, folder, settings.retentionDays().orElseThrow(), previous, now(), problems);
+            catalog, listing, settings.retentionDays().orElseThrow(), previous, now(), problems);
     List<Loss> losses = new ArrayList<>();
-    problems.check(
+    problems.tryCheck(
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
     retention.checkNewest();
     retention.checkDecrease();
     return losses;
   }
 
-  private List<Candidate> checkTags(SnapshotListing folder) throws InterruptedException {
-    return new TagCheck(catalog, folder, now(), problems, log)
-        .run(candidates(folder.snapshots(), previous));
+  private List<TrackedSnapshot> checkTags(SnapshotListing listing) throws InterruptedException {
+    return new TagCheck(catalog, listing, now(), problems, log)
+        .run(candidates(listing.snapshots(), previous));
   }
 
   private SpareKeyCheck checkSpareKeys() throws InterruptedException {
@@ -307,12 +314,12 @@ public final class Audit {
     return spareKeys;
   }
 
-  private List<AuditedSnapshot> verifySnapshots(List<Candidate> snapshots, ReadBack readBack)
+  private List<AuditedSnapshot> verifySnapshots(List<TrackedSnapshot> snapshots, ReadBack readBack)
       throws InterruptedException {
     List<AuditedSnapshot> audited =
         readBack.run(snapshots, previous.flatMap(AuditRecord::postponed));
     audited.forEach(this::reportDefect);
-    if (readBack.keys().isEmpty() && readBack.postponedCount() > 0) {
+    if (readBack.keysRead().isEmpty() && readBack.postponedCount() > 0) {
       problems.add(
           ProblemCode.CHECK_FAILED,
           "verification",
@@ -324,27 +331,27 @@ public final class Audit {
   /**
    * Checks that a spare key fits the newest seal that any audit has read, and returns that seal.
    */
-  private Optional<SealEntries> checkSeal(
-      SnapshotListing folder, ReadBack readBack, SpareKeyCheck spareKeys) {
-    Optional<SealEntries> seal =
-        newest(folder).flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
-    seal.ifPresent(spareKeys::checkFit);
+  private Optional<SealFingerprint> checkSeal(
+      SnapshotListing listing, ReadBack readBack, SpareKeyCheck spareKeys) {
+    Optional<SealFingerprint> seal =
+        newest(listing).flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
+    seal.ifPresent(spareKeys::checkMatchesNewestSnapshot);
     return seal;
   }
 
-  private static Optional<SnapshotName> newest(SnapshotListing folder) {
-    return folder.snapshots().stream().map(ListedSnapshot::name).findFirst();
+  private static Optional<SnapshotName> newest(SnapshotListing listing) {
+    return listing.snapshots().stream().map(ListedSnapshot::name).findFirst();
   }
 
   /** Pairs each snapshot with its entry in the previous audit's record. */
-  static List<Candidate> candidates(
+  static List<TrackedSnapshot> candidates(
       List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
     Map<String, AuditedSnapshot> known = new HashMap<>();
     previous.ifPresent(
         record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));
     return snapshots.stream()
         .map(listed ->
-            new Candidate(
+            new TrackedSnapshot(
                 listed,
                 AuditedSnapshot.of(listed, Optional.ofNullable(known.get(listed.name().key())))))
         .toList();
@@ -356,7 +363,7 @@ public final class Audit {
    */
   private void reportDefect(AuditedSnapshot snapshot) {
     if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
-      problems.add(ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBack.TOO_SLOW);
+      problems.add(ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBack.TOO_LARGE_MESSAGE);
     } else {
       List<String> version = List.of(snapshot.storedAt().toString());
       snapshot
@@ -371,9 +378,9 @@ public final class Audit {
    * problem's subject is the cluster's S3 prefix, because with the snapshot's S3 key as its
    * subject, it would count as a new problem every day.
    */
-  private List<String> checkContent(SnapshotListing folder, ReadBack readBack) {
+  private List<String> checkContent(SnapshotListing listing, ReadBack readBack) {
     List<String> content =
-        newest(folder)
+        newest(listing)
             .flatMap(readBack::unknownContent)
             .or(() -> previous.map(AuditRecord::unknownContent))
             .orElse(List.of());

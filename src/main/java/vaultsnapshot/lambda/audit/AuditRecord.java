@@ -4,10 +4,10 @@ import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ReplicaCopy;
+import vaultsnapshot.core.catalog.ReplicationStatus;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -40,9 +40,9 @@ record AuditRecord(
     List<String> problems,
     List<CodedProblem> codedProblems,
     List<AuditedSpareKey> spareKeys,
-    Optional<SealEntries> seal,
+    Optional<SealFingerprint> seal,
     List<String> unknownContent,
-    Optional<ReplicaCopy> copy,
+    Optional<ReplicationStatus> copy,
     Optional<String> toolVersion,
     Optional<String> retention,
     Optional<Postponed> postponed) {
@@ -98,7 +98,7 @@ record AuditRecord(
      * Returns the audit record's entry for a snapshot that is missing from the bucket, but whose
      * receipt or delete marker still exists.
      */
-    static AuditedSnapshot ofName(SnapshotName name) {
+    static AuditedSnapshot ofMissing(SnapshotName name) {
       return new AuditedSnapshot(
           name.key(),
           name.scheduledAt(),
@@ -109,7 +109,7 @@ record AuditRecord(
     }
 
     /** Returns a listing entry with only the fields that {@link Retention} needs. */
-    ListedSnapshot listed(SnapshotName name) {
+    ListedSnapshot toListed(SnapshotName name) {
       return new ListedSnapshot(name, storedAt, 0, "", true);
     }
 
@@ -140,7 +140,7 @@ record AuditRecord(
   record AuditedSpareKey(String key, String sha256, Optional<Instant> missingSince) {}
 
   String toJson() {
-    JsonObject json = RecordJson.tree(this);
+    JsonObject json = RecordJson.toObject(this);
     // Write this unused field, because earlier versions can't read an audit record without it.
     json.add("retentionDays", new JsonObject());
     return json.toString();
@@ -148,7 +148,7 @@ record AuditRecord(
 
   static AuditRecord fromJson(String key, String text) throws InvalidInputException {
     try {
-      return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
+      return RecordJson.read(Json.parseObject(text).orElseThrow(), AuditRecord.class);
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new InvalidInputException(
           key,

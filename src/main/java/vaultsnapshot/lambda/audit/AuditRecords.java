@@ -15,7 +15,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * has its own S3 key, because the bucket policy denies overwriting. Backups tag older records, so
  * that they expire.
  */
-record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
+record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
   /**
    * How long audits keep trying to read an unreadable previous record before they start a new
    * history without it. By then, S3 may have permanently erased the deleted snapshots that the
@@ -29,15 +29,15 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
    * @param previous the newest audit record; empty if there is none, or if it can't be read
    * @param deleted whether all audit records were deleted, together with the cluster's whole S3
    *     prefix
-   * @param mayContinue whether this audit may store its own record. False while the previous record
-   *     is unreadable and worth retrying, because audits read only the newest record
+   * @param mayStoreRecord whether this audit may store its own record. False while the previous
+   *     record is unreadable and worth retrying, because audits read only the newest record
    */
-  record History(Optional<AuditRecord> previous, boolean deleted, boolean mayContinue) {}
+  record EarlierAudits(Optional<AuditRecord> previous, boolean deleted, boolean mayStoreRecord) {}
 
   /** Reads the state that earlier audits saved in S3, and reports a problem if that fails. */
-  History read(Instant now, ProblemList problems) throws InterruptedException {
+  EarlierAudits read(Instant now, ProblemList problems) throws InterruptedException {
     try {
-      return new History(readNewest(), wereDeleted(), true);
+      return new EarlierAudits(readNewest(), wereDeleted(), true);
     } catch (IOException | RuntimeException failure) {
       boolean givenUp = isOlderThan(now.minus(MAX_WAIT));
       String consequence =
@@ -49,35 +49,35 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
           prefix(),
           consequence.formatted(MAX_WAIT.toDays()) + " Cause: ",
           failure);
-      return new History(Optional.empty(), false, givenUp);
+      return new EarlierAudits(Optional.empty(), false, givenUp);
     }
   }
 
   private Optional<AuditRecord> readNewest() throws IOException, InterruptedException {
-    if (keys().isEmpty() || keys().getLast().equals(mark())) {
+    if (keys().isEmpty() || keys().getLast().equals(markerKey())) {
       return Optional.empty();
     }
     String key = keys().getLast();
     String json =
         catalog
             .bucket()
-            .text(key, LastAudit.MAX_BYTES)
+            .readText(key, LastAudit.MAX_BYTES)
             .orElseThrow(() -> new ExplainedException("S3 lists " + key + ", but can't find it."));
     return Optional.of(AuditRecord.fromJson(key, json));
   }
 
   /**
    * Returns whether all audit records were deleted, as happens when the cluster's whole S3 prefix
-   * is deleted. S3 then still has a delete marker for the object at {@code mark()}, which tells
-   * this apart from a first audit.
+   * is deleted. S3 then still has a delete marker for the object at {@code markerKey()}, which
+   * tells this apart from a first audit.
    */
   private boolean wereDeleted() throws IOException, InterruptedException {
-    return keys().isEmpty() && catalog.bucket().isDeleted(mark());
+    return keys().isEmpty() && catalog.bucket().isDeleted(markerKey());
   }
 
   /** Returns whether an audit has run before, but its record no longer exists. */
-  boolean onlyMarkRemains() {
-    return keys().equals(List.of(mark()));
+  boolean wereAllRecordsDeleted() {
+    return keys().equals(List.of(markerKey()));
   }
 
   /**
@@ -87,13 +87,13 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
    */
   private boolean isOlderThan(Instant limit) {
     return keys().isEmpty()
-        ? folder.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(limit))
+        ? listing.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(limit))
         : keys().getLast().compareTo(catalog.auditRecordKey(limit)) <= 0;
   }
 
   void store(AuditRecord record) throws IOException, InterruptedException {
-    if (!keys().contains(mark())) {
-      catalog.bucket().putIdempotently(mark(), "{}");
+    if (!keys().contains(markerKey())) {
+      catalog.bucket().putIdempotently(markerKey(), "{}");
     }
     catalog.bucket().putIdempotently(catalog.auditRecordKey(record.finishedAt()), record.toJson());
   }
@@ -104,14 +104,14 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
 
   /** Returns the S3 keys of all audit records, oldest first. */
   private List<String> keys() {
-    return folder.auditRecords();
+    return listing.auditRecords();
   }
 
   /**
    * Returns the S3 key of a marker object that is stored among the audit records and never expires.
    * If it has been deleted, someone has deleted the records.
    */
-  private String mark() {
+  private String markerKey() {
     return catalog.auditRecordKey(Instant.EPOCH);
   }
 }

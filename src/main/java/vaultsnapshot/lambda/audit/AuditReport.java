@@ -15,7 +15,7 @@ import vaultsnapshot.core.text.RecordJson;
 public record AuditReport(
     String cluster,
     int snapshots,
-    List<Problem> problems,
+    List<AuditProblem> problems,
     int newProblems,
     List<String> readBack,
     int notReadBack) {
@@ -26,13 +26,13 @@ public record AuditReport(
    * @param subject the S3 key, S3 prefix or bucket setting that has the problem
    * @param message what is wrong and how to fix it
    */
-  public record Problem(String subject, String message) {}
+  public record AuditProblem(String subject, String message) {}
 
   public boolean passed() {
     return problems.isEmpty();
   }
 
   public String toJson() {
-    return RecordJson.printResult("audited", passed(), this);
+    return RecordJson.formatResult("audited", passed(), this);
   }
 }

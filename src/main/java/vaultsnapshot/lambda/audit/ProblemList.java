@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.lambda.audit.AuditReport.Problem;
+import vaultsnapshot.lambda.audit.AuditReport.AuditProblem;
 
 /** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */
 final class ProblemList {
@@ -26,7 +26,7 @@ final class ProblemList {
   private Set<String> knownTexts = Set.of();
   private Map<String, List<CodedProblem>> knownBySubject = Map.of();
 
-  private record Entry(Problem problem, CodedProblem coded, boolean isNew) {}
+  private record Entry(AuditProblem problem, CodedProblem coded, boolean isNew) {}
 
   ProblemList(Log log) {
     this.log = log;
@@ -53,13 +53,13 @@ final class ProblemList {
    */
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.
-    String text = subject + ": " + message.replaceAll(AwsAnswer.REQUEST_ID_PATTERN, "");
-    CodedProblem coded = new CodedProblem(RecordJson.label(code), subject, facts);
+    String text = subject + ": " + message.replaceAll(AwsErrorResponse.REQUEST_ID_PATTERN, "");
+    CodedProblem coded = new CodedProblem(RecordJson.jsonName(code), subject, facts);
     boolean isNew =
         !knownTexts.contains(text)
             && knownBySubject.getOrDefault(subject, List.of()).stream()
                 .noneMatch(known -> known.covers(coded));
-    if (problems.put(text, new Entry(new Problem(subject, message), coded, isNew)) == null) {
+    if (problems.put(text, new Entry(new AuditProblem(subject, message), coded, isNew)) == null) {
       log.warn(
           "Audit found a problem",
           field("subject", subject),
@@ -72,7 +72,7 @@ final class ProblemList {
    * Runs one check. If the check itself fails, reports that and returns false, and the audit
    * continues.
    */
-  boolean check(String subject, IoRunnable check) throws InterruptedException {
+  boolean tryCheck(String subject, IoRunnable check) throws InterruptedException {
     try {
       check.run();
       return true;
@@ -84,12 +84,12 @@ final class ProblemList {
 
   /** Adds a problem whose text ends with the failure's message. */
   void addFailure(ProblemCode code, String subject, String introduction, Exception failure) {
-    log.ifBug("Check of " + subject + " failed unexpectedly", failure);
+    log.errorIfBug("Check of " + subject + " failed unexpectedly", failure);
     String cause = failure instanceof BucketException s3 ? "status=" + s3.status() : "other";
     add(code, subject, List.of(cause), introduction + Failures.message(failure));
   }
 
-  List<Problem> all() {
+  List<AuditProblem> all() {
     return problems.values().stream().map(Entry::problem).toList();
   }
 

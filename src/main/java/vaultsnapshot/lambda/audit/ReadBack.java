@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -37,7 +37,7 @@ final class ReadBack {
    */
   static final String TOO_LARGE = "The backup audit can't verify snapshots of this size";
 
-  static final String TOO_SLOW =
+  static final String TOO_LARGE_MESSAGE =
       TOO_LARGE
           + " before the function's timeout. If the stack parameter TimeoutMinutes is 15, set it to 30. Or verify them with the CLI instead: vault-snapshot verify";
 
@@ -52,14 +52,14 @@ final class ReadBack {
   private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StoredSnapshotCheck reader;
-  private final List<String> keys = new ArrayList<>();
-  private final Map<SnapshotName, SealEntries> seals = new HashMap<>();
+  private final List<String> keysRead = new ArrayList<>();
+  private final Map<SnapshotName, SealFingerprint> seals = new HashMap<>();
   private final Map<SnapshotName, List<String>> unknownContent = new HashMap<>();
   private final List<String> olderPostponed = new ArrayList<>();
   private boolean newestPostponed;
 
   /** A snapshot in the bucket, and what earlier audits found out about it. */
-  record Candidate(ListedSnapshot listed, AuditedSnapshot audited) {}
+  record TrackedSnapshot(ListedSnapshot listed, AuditedSnapshot audited) {}
 
   /**
    * Creates the verifier for one audit.
@@ -93,15 +93,15 @@ final class ReadBack {
   }
 
   /** Returns the S3 keys of the snapshots that were read. */
-  List<String> keys() {
-    return keys;
+  List<String> keysRead() {
+    return keysRead;
   }
 
   /**
    * Returns the KMS key and the key hashes of a snapshot's seal, if this audit has read the
    * snapshot and found it intact.
    */
-  Optional<SealEntries> seal(SnapshotName name) {
+  Optional<SealFingerprint> seal(SnapshotName name) {
     return Optional.ofNullable(seals.get(name));
   }
 
@@ -131,25 +131,25 @@ final class ReadBack {
    * @param waiting what the last audit had no time for
    * @return an entry for the audit's record for each snapshot, whether it was read or not
    */
-  List<AuditedSnapshot> run(List<Candidate> snapshots, Optional<Postponed> waiting)
+  List<AuditedSnapshot> run(List<TrackedSnapshot> snapshots, Optional<Postponed> waiting)
       throws InterruptedException {
-    List<Candidate> readable =
-        snapshots.stream().filter(candidate -> !candidate.listed().isArchived()).toList();
-    Map<Candidate, AuditedSnapshot> results = new HashMap<>();
+    List<TrackedSnapshot> readable =
+        snapshots.stream().filter(tracked -> !tracked.listed().isArchived()).toList();
+    Map<TrackedSnapshot, AuditedSnapshot> results = new HashMap<>();
     if (!readable.isEmpty()) {
-      Candidate oldest = readable.getLast();
-      testKey(oldest).ifPresent(entry -> results.put(oldest, entry));
-      Candidate newest = readable.getFirst();
-      List<Candidate> older = readable.subList(1, readable.size());
-      for (Candidate candidate : ReadOrder.of(newest, older, waiting, clock.instant())) {
-        Optional<AuditedSnapshot> result = hasTime() ? read(candidate) : Optional.empty();
+      TrackedSnapshot oldest = readable.getLast();
+      testKmsKey(oldest).ifPresent(entry -> results.put(oldest, entry));
+      TrackedSnapshot newest = readable.getFirst();
+      List<TrackedSnapshot> older = readable.subList(1, readable.size());
+      for (TrackedSnapshot tracked : ReadOrder.of(newest, older, waiting, clock.instant())) {
+        Optional<AuditedSnapshot> result = hasTime() ? read(tracked) : Optional.empty();
         result.ifPresentOrElse(
-            entry -> results.put(candidate, entry),
-            () -> postpone(candidate.audited().key(), candidate.equals(newest)));
+            entry -> results.put(tracked, entry),
+            () -> postpone(tracked.audited().key(), tracked.equals(newest)));
       }
     }
     return snapshots.stream()
-        .map(candidate -> results.getOrDefault(candidate, candidate.audited()))
+        .map(tracked -> results.getOrDefault(tracked, tracked.audited()))
         .toList();
   }
 
@@ -157,13 +157,14 @@ final class ReadBack {
    * Returns an entry with a defect if S3 refuses to use a snapshot's KMS key. The oldest snapshot
    * is the likeliest to need a retired key, which KMS can delete long before the next routine read.
    */
-  private Optional<AuditedSnapshot> testKey(Candidate candidate) throws InterruptedException {
+  private Optional<AuditedSnapshot> testKmsKey(TrackedSnapshot tracked)
+      throws InterruptedException {
     try {
-      catalog.findWithChecksum(candidate.listed().name());
+      catalog.findWithChecksum(tracked.listed().name());
       return Optional.empty();
     } catch (BucketException failure) {
-      return Optional.of(candidate.audited())
-          .filter(entry -> failure.isRefusal() && entry.defect().isEmpty())
+      return Optional.of(tracked.audited())
+          .filter(entry -> failure.isPermanentDenial() && entry.defect().isEmpty())
           .map(entry -> entry.afterRead(clock.instant(), Optional.of(unreadable(failure))));
     }
   }
@@ -190,10 +191,10 @@ final class ReadBack {
    * so that the next audit tries again. If time runs out for the first snapshot, it is reported as
    * too large. A failed read disproves nothing that an earlier audit found.
    */
-  private Optional<AuditedSnapshot> read(Candidate candidate) throws InterruptedException {
-    AuditedSnapshot before = candidate.audited();
-    Optional<String> lasting = before.defect().filter(LastAudit::isLasting);
-    SnapshotName name = candidate.listed().name();
+  private Optional<AuditedSnapshot> read(TrackedSnapshot tracked) throws InterruptedException {
+    AuditedSnapshot before = tracked.audited();
+    Optional<String> lasting = before.defect().filter(LastAudit::isPermanentDefect);
+    SnapshotName name = tracked.listed().name();
     Optional<String> defect;
     try {
       BucketObject version =
@@ -213,25 +214,25 @@ final class ReadBack {
       defect = findDefect(name, version);
     } catch (IOException | RuntimeException failure) {
       if (hasTime()) {
-        if (isGone(candidate)) {
+        if (isGone(tracked)) {
           // It has expired during the audit. If it was deleted, the next audit reports that.
           return Optional.of(before);
         }
-        log.ifBug("Reading a snapshot failed unexpectedly", failure);
+        log.errorIfBug("Reading a snapshot failed unexpectedly", failure);
         defect = lasting.or(() -> Optional.of(unreadable(failure)));
-      } else if (keys.isEmpty()) {
-        defect = before.defect().or(() -> Optional.of(TOO_SLOW));
+      } else if (keysRead.isEmpty()) {
+        defect = before.defect().or(() -> Optional.of(TOO_LARGE_MESSAGE));
       } else {
         return Optional.empty();
       }
     }
-    keys.add(before.key());
+    keysRead.add(before.key());
     return Optional.of(before.afterRead(clock.instant(), defect));
   }
 
-  private boolean isGone(Candidate candidate) throws InterruptedException {
+  private boolean isGone(TrackedSnapshot tracked) throws InterruptedException {
     try {
-      return !catalog.isListed(candidate.listed().name());
+      return !catalog.isListed(tracked.listed().name());
     } catch (IOException unknown) {
       return false;
     }
@@ -239,8 +240,8 @@ final class ReadBack {
 
   private Optional<String> findDefect(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
-    SealEntries.Collector seal = new SealEntries.Collector();
-    StoredSnapshotCheck.Defects found = reader.findDefects(name, version, seal);
+    SealFingerprint.Collector seal = new SealFingerprint.Collector();
+    StoredSnapshotCheck.RestoreCheckResult found = reader.checkForRestore(name, version, seal);
     SnapshotResult finding = found.snapshot();
     List<String> defects = finding.problems();
     if (StoredSnapshotCheck.isOnlyMoved(finding)) {

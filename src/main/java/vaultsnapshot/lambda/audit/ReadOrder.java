@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
-import vaultsnapshot.lambda.audit.ReadBack.Candidate;
+import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
 
 /**
  * Chooses the snapshots that an audit verifies: the newest, and a few older ones. What the last
@@ -22,10 +22,10 @@ final class ReadOrder {
    * How many older snapshots of each kind one audit verifies. With the default settings, daily
    * audits get through all snapshots older than 30 days within a week.
    */
-  private static final int MAX_OF_A_KIND = 3;
+  private static final int MAX_PER_QUEUE = 3;
 
   /** Leaves room for one retry beside the routine reads. */
-  private static final int MAX_OLDER = MAX_OF_A_KIND + 1;
+  private static final int MAX_OLDER = MAX_PER_QUEUE + 1;
 
   private ReadOrder() {}
 
@@ -35,13 +35,16 @@ final class ReadOrder {
    * @param older the other readable snapshots
    * @param postponed what the last audit had no time for
    */
-  static List<Candidate> of(
-      Candidate newest, List<Candidate> older, Optional<Postponed> postponed, Instant now) {
-    Stream<Candidate> waiting =
+  static List<TrackedSnapshot> of(
+      TrackedSnapshot newest,
+      List<TrackedSnapshot> older,
+      Optional<Postponed> postponed,
+      Instant now) {
+    Stream<TrackedSnapshot> waiting =
         postponed.stream()
             .flatMap(last -> last.older().stream())
             .flatMap(key -> older.stream().filter(each -> each.audited().key().equals(key)));
-    List<Candidate> order =
+    List<TrackedSnapshot> order =
         new ArrayList<>(
             Stream.concat(waiting, due(older, now)).distinct().limit(MAX_OLDER).toList());
     boolean olderFirst = !order.isEmpty() && postponed.filter(last -> !last.newest()).isPresent();
@@ -53,25 +56,25 @@ final class ReadOrder {
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. In one
    * queue, many of either kind would keep the other waiting.
    */
-  private static Stream<Candidate> due(List<Candidate> older, Instant now) {
-    List<Candidate> longestUnreadFirst =
+  private static Stream<TrackedSnapshot> due(List<TrackedSnapshot> older, Instant now) {
+    List<TrackedSnapshot> longestUnreadFirst =
         older.stream().sorted(Comparator.comparing(ReadOrder::lastRead)).toList();
-    List<Candidate> retries =
-        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_OF_A_KIND).toList();
-    Stream<Candidate> routine =
+    List<TrackedSnapshot> retries =
+        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_QUEUE).toList();
+    Stream<TrackedSnapshot> routine =
         longestUnreadFirst.stream()
             .filter(each -> !hasDefect(each) && !lastRead(each).plus(INTERVAL).isAfter(now))
-            .limit(MAX_OF_A_KIND);
+            .limit(MAX_PER_QUEUE);
     return Stream.of(retries.stream().limit(1), routine, retries.stream().skip(1))
         .flatMap(all -> all);
   }
 
-  private static boolean hasDefect(Candidate candidate) {
-    return candidate.audited().defect().isPresent();
+  private static boolean hasDefect(TrackedSnapshot tracked) {
+    return tracked.audited().defect().isPresent();
   }
 
-  private static Instant lastRead(Candidate candidate) {
-    AuditedSnapshot audited = candidate.audited();
+  private static Instant lastRead(TrackedSnapshot tracked) {
+    AuditedSnapshot audited = tracked.audited();
     return audited.verifiedAt().orElse(audited.storedAt());
   }
 }

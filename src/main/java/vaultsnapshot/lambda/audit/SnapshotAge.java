@@ -34,6 +34,6 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
     JsonObject json = Json.of("status", "measured", "cluster", cluster);
     newest.ifPresent(snapshot -> json.addProperty("newestKey", snapshot.key()));
     json.addProperty("newestAgeSeconds", seconds());
-    return RecordJson.print(json);
+    return RecordJson.format(json);
   }
 }

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SpareKey;
-import vaultsnapshot.core.catalog.SpareKeyFolder;
-import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketObject;
@@ -42,13 +42,13 @@ final class SpareKeyCheck {
 
   private static final String RUN = "Run 'vault-snapshot spare-key'";
 
-  private final SpareKeyFolder folder;
+  private final SpareKeyStore folder;
   private final ProblemList problems;
   private final Map<String, AuditedSpareKey> known = new TreeMap<>();
   private final List<SpareKey> intact = new ArrayList<>();
 
   SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> before, ProblemList problems) {
-    this.folder = new SpareKeyFolder(bucket);
+    this.folder = new SpareKeyStore(bucket);
     this.problems = problems;
     before.forEach(spare -> known.put(spare.key(), spare));
   }
@@ -64,15 +64,15 @@ final class SpareKeyCheck {
    */
   void checkObjects(Instant now) throws InterruptedException {
     Set<String> keys = new TreeSet<>(known.keySet());
-    problems.check(folder.prefix(), () -> keys.addAll(folder.list()));
+    problems.tryCheck(folder.prefix(), () -> keys.addAll(folder.list()));
     for (String key : keys) {
-      problems.check(key, () -> checkObject(key, now));
+      problems.tryCheck(key, () -> checkObject(key, now));
     }
   }
 
   private void checkObject(String key, Instant now) throws IOException, InterruptedException {
     Optional<AuditedSpareKey> before = Optional.ofNullable(known.get(key));
-    Optional<String> text = folder.text(key);
+    Optional<String> text = folder.readText(key);
     if (text.isEmpty()) {
       before.ifPresent(spare -> reportLoss(spare, now));
       return;
@@ -86,7 +86,7 @@ final class SpareKeyCheck {
           key,
           List.of(sha256),
           "This spare key was changed after it was stored, and may no longer work. %s %s"
-              .formatted(PURPOSE, bringBack(key)));
+              .formatted(PURPOSE, replacementAdvice(key)));
       return;
     }
     try {
@@ -96,12 +96,12 @@ final class SpareKeyCheck {
       problems.add(ProblemCode.SPARE_KEY_UNREADABLE, key, unreadable.getMessage());
     }
     Bucket bucket = folder.bucket();
-    if (bucket.tags(key).containsKey(Tier.TAG)) {
+    if (bucket.readTags(key).containsKey(RetentionTier.TAG)) {
       problems.add(
           ProblemCode.SPARE_KEY_TAGGED,
           key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(Tier.TAG, PURPOSE, bucket.settings().bucket(), shellKey(key)));
+              .formatted(RetentionTier.TAG, PURPOSE, bucket.settings().bucket(), shellKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
@@ -123,10 +123,10 @@ final class SpareKeyCheck {
         ProblemCode.SPARE_KEY_MISSING,
         spare.key(),
         "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
-            .formatted(PURPOSE, REPORT_LOSS.toDays(), bringBack(spare.key())));
+            .formatted(PURPOSE, REPORT_LOSS.toDays(), replacementAdvice(spare.key())));
   }
 
-  private String bringBack(String key) {
+  private String replacementAdvice(String key) {
     return "%s to create a new one. Older snapshots may still need the original, so also download it from the S3 version history. To find it, run: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
@@ -139,7 +139,7 @@ final class SpareKeyCheck {
    * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
    * keys.
    */
-  void checkFit(SealEntries newest) {
+  void checkMatchesNewestSnapshot(SealFingerprint newest) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
     // the AWS KMS seal and so needs none.
     if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {

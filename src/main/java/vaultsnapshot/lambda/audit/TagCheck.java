@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import vaultsnapshot.core.catalog.DueSnapshots;
 import vaultsnapshot.core.catalog.Retention;
-import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.catalog.RetentionHistory;
 import vaultsnapshot.core.catalog.RetentionTag;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
-import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
-import vaultsnapshot.lambda.audit.ReadBack.Candidate;
+import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
 
 /**
  * Reads the tags of the snapshots whose retention period ends before the next audit. It records
@@ -37,10 +37,10 @@ final class TagCheck {
   /**
    * How many tags an audit reads with hourly backups. More frequent ones raise it in proportion.
    */
-  private static final int HOURLY_READS = 100;
+  private static final int BASE_READS_PER_AUDIT = 100;
 
   /** The limit that backups every five minutes reach. */
-  private static final int MAX_READS = 12 * HOURLY_READS;
+  private static final int MAX_READS = 12 * BASE_READS_PER_AUDIT;
 
   /** After how many failed checks the rest is postponed, because each is a problem of its own. */
   private static final int MAX_FAILURES = 100;
@@ -48,14 +48,14 @@ final class TagCheck {
   private static final int MAX_NAMED = 5;
 
   /** The read time of a reported tag. It comes first in every audit until its problem is gone. */
-  private static final Instant REPORTED = Instant.EPOCH;
+  private static final Instant READ_FIRST = Instant.EPOCH;
 
-  private static final Instant NEVER_READ = REPORTED.plusSeconds(1);
+  private static final Instant NEVER_READ = READ_FIRST.plusSeconds(1);
 
   private final SnapshotCatalog catalog;
-  private final SnapshotListing folder;
+  private final SnapshotListing listing;
   private final RetentionDays days;
-  private final DueSnapshots due;
+  private final SnapshotExpiry expiry;
   private final RetentionHistory history;
   private final Instant now;
   private final ProblemList problems;
@@ -67,25 +67,29 @@ final class TagCheck {
   private int postponed;
 
   TagCheck(
-      SnapshotCatalog catalog, SnapshotListing folder, Instant now, ProblemList problems, Log log) {
+      SnapshotCatalog catalog,
+      SnapshotListing listing,
+      Instant now,
+      ProblemList problems,
+      Log log) {
     this.catalog = catalog;
-    this.folder = folder;
+    this.listing = listing;
     this.days = catalog.bucket().settings().retentionDays().orElseThrow();
-    this.due = new DueSnapshots(catalog, folder, days);
-    this.history = new RetentionHistory(catalog, folder);
+    this.expiry = new SnapshotExpiry(catalog, listing, days);
+    this.history = new RetentionHistory(catalog, listing);
     this.now = now;
     this.problems = problems;
     this.log = log;
   }
 
   /** Checks the tags, and returns the same snapshots with the tags to record. */
-  List<Candidate> run(List<Candidate> snapshots) throws InterruptedException {
+  List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
     snapshots.forEach(each -> entries.put(each.audited().key(), each.audited()));
-    List<Stay> expiring = due.at(nextAudit());
-    for (Stay stay : expiring) {
+    List<RetentionPeriod> expiring = expiry.expiredBy(nextAudit());
+    for (RetentionPeriod period : expiring) {
       // Until its tag is read, a snapshot counts as expiring, so that its expiry raises no alarm.
-      AuditedSnapshot entry = entry(stay);
-      record(stay, entry.tag().or(() -> Optional.of(stay.expiryTag())), entry.tagReadAt());
+      AuditedSnapshot entry = entry(period);
+      record(period, entry.tag().or(() -> Optional.of(period.expiryTag())), entry.tagReadAt());
     }
     checkInTurn(expiring.stream().sorted(longestUnreadFirst()).toList(), this::checkExpiring);
     checkInTurn(noLongerDue(), this::checkNoLongerDue);
@@ -95,7 +99,8 @@ final class TagCheck {
     }
     return snapshots.stream()
         .map(each ->
-            new Candidate(each.listed(), Objects.requireNonNull(entries.get(each.audited().key()))))
+            new TrackedSnapshot(
+                each.listed(), Objects.requireNonNull(entries.get(each.audited().key()))))
         .toList();
   }
 
@@ -103,51 +108,58 @@ final class TagCheck {
    * Orders snapshots by when an audit last read their tags. Among those that one audit has read,
    * the longest expired come first, as they may be overdue.
    */
-  private Comparator<Stay> longestUnreadFirst() {
-    return Comparator.comparing((Stay stay) -> entry(stay).tagReadAt().orElse(NEVER_READ))
-        .thenComparing(stay -> entry(stay).tagReadAt().isPresent() ? stay.end() : Instant.MIN);
+  private Comparator<RetentionPeriod> longestUnreadFirst() {
+    return Comparator.comparing(
+            (RetentionPeriod period) -> entry(period).tagReadAt().orElse(NEVER_READ))
+        .thenComparing(
+            period -> entry(period).tagReadAt().isPresent() ? period.end() : Instant.MIN);
   }
 
   private interface Check {
-    void run(Stay stay) throws IOException, InterruptedException;
+    void run(RetentionPeriod period) throws IOException, InterruptedException;
   }
 
-  private void checkInTurn(List<Stay> queue, Check check) throws InterruptedException {
-    int limit = Math.clamp(HOURLY_READS * backupsPerDay() / 24, HOURLY_READS, MAX_READS);
+  private void checkInTurn(List<RetentionPeriod> queue, Check check) throws InterruptedException {
+    int limit =
+        Math.clamp(BASE_READS_PER_AUDIT * backupsPerDay() / 24, BASE_READS_PER_AUDIT, MAX_READS);
     int checked = 0;
     for (; checked < Math.min(limit, queue.size()) && failures < MAX_FAILURES; checked++) {
-      Stay stay = queue.get(checked);
-      if (!problems.check(stay.name().key(), () -> check.run(stay))) {
+      RetentionPeriod period = queue.get(checked);
+      if (!problems.tryCheck(period.name().key(), () -> check.run(period))) {
         failures++;
-        readFirstNextTime(stay);
+        readFirstNextTime(period);
       }
     }
     postponed += queue.size() - checked;
   }
 
   private long backupsPerDay() {
-    Instant dayAgo = folder.newestTime().minus(Duration.ofDays(1));
-    return folder.scheduled().stream().filter(each -> each.storedAt().isAfter(dayAgo)).count();
+    Instant dayAgo = listing.newestTime().minus(Duration.ofDays(1));
+    return listing.scheduledOrElseAll().stream()
+        .filter(each -> each.storedAt().isAfter(dayAgo))
+        .count();
   }
 
-  private void checkExpiring(Stay stay) throws IOException, InterruptedException {
-    Optional<String> tag = catalog.retention(stay.name());
-    if (stay.expiresWith(tag)) {
-      record(stay, tag, Optional.of(now));
+  private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
+    Optional<String> tag = catalog.readRetentionTag(period.name());
+    if (period.isExpiredByTag(tag)) {
+      record(period, tag, Optional.of(now));
       return;
     }
-    Optional<Instant> end = due.knownEnd(stay, tag);
+    Optional<Instant> end = expiry.findExpiryTime(period, tag);
     if (end.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      record(stay, tag.or(entry(stay)::tag), Optional.of(now));
+      record(period, tag.or(entry(period)::tag), Optional.of(now));
       return;
     }
     String recorded =
-        end.get().isAfter(nextAudit()) ? RetentionTag.keeping(end.get()) : stay.expiryTag();
-    record(stay, Optional.of(recorded), Optional.of(now));
+        end.get().isAfter(nextAudit())
+            ? RetentionTag.valueToKeepUntil(end.get())
+            : period.expiryTag();
+    record(period, Optional.of(recorded), Optional.of(now));
     if (isOverdue(end.get())) {
-      reportOverdue(stay);
+      reportOverdue(period);
     }
   }
 
@@ -156,9 +168,10 @@ final class TagCheck {
    * after an outage or a change of the retention settings.
    */
   private boolean isOverdue(Instant end) throws IOException, InterruptedException {
-    Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
+    Instant limit =
+        listing.newestTimeUpTo(listing.newestTime().minus(SnapshotExpiry.MAX_DELETION_LAG));
     return end.isBefore(limit)
-        && history.pending().isEmpty()
+        && history.findPendingDecreases().isEmpty()
         && history.periodsAt(limit).orElse(days).equals(days);
   }
 
@@ -167,18 +180,19 @@ final class TagCheck {
    * #reportUntagged}. In that shared problem, a kept receipt would keep it open, so that a later
    * denial of all tagging wouldn't alert.
    */
-  private void reportOverdue(Stay stay) throws IOException, InterruptedException {
-    if (RetentionTag.KEPT.equals(catalog.bucket().tags(stay.name().receiptKey()).get(Tier.TAG))) {
+  private void reportOverdue(RetentionPeriod period) throws IOException, InterruptedException {
+    if (RetentionTag.KEPT.equals(
+        catalog.bucket().readTags(period.name().receiptKey()).get(RetentionTier.TAG))) {
       problems.add(
           ProblemCode.TAG_MISSING,
-          stay.name().key(),
+          period.name().key(),
           "This snapshot should have expired, but the function can't tag it for expiration while its receipt has retention=kept. Remove that tag, or keep the snapshot too (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");
-      readFirstNextTime(stay);
+      readFirstNextTime(period);
       return;
     }
-    untagged.add(stay.name().key());
+    untagged.add(period.name().key());
     if (untagged.size() <= MAX_NAMED) {
-      readFirstNextTime(stay);
+      readFirstNextTime(period);
     }
   }
 
@@ -202,35 +216,36 @@ final class TagCheck {
    * Returns snapshots that an audit recorded as expiring before RetentionDays was raised again, the
    * long-term ones first. Unless the record is corrected, their deletion would pass for an expiry.
    */
-  private List<Stay> noLongerDue() {
-    return Retention.of(folder.snapshots(), days).stream()
-        .filter(stay -> stay.end().isAfter(nextAudit()))
-        .filter(stay -> entry(stay).tag().equals(Optional.of(Tier.HOURLY.tagValue())))
+  private List<RetentionPeriod> noLongerDue() {
+    return Retention.periodsOf(listing.snapshots(), days).stream()
+        .filter(period -> period.end().isAfter(nextAudit()))
+        .filter(period -> entry(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue())))
         .sorted(
-            Comparator.comparing((Stay stay) -> !stay.isLongTerm())
+            Comparator.comparing((RetentionPeriod period) -> !period.isLongTerm())
                 .thenComparing(longestUnreadFirst()))
         .toList();
   }
 
-  private void checkNoLongerDue(Stay stay) throws IOException, InterruptedException {
+  private void checkNoLongerDue(RetentionPeriod period) throws IOException, InterruptedException {
     // A snapshot that S3 has just expired has no tag either.
-    if (stay.expiresWith(catalog.retention(stay.name())) || catalog.find(stay.name()).isEmpty()) {
-      record(stay, entry(stay).tag(), Optional.of(now));
+    if (period.isExpiredByTag(catalog.readRetentionTag(period.name()))
+        || catalog.find(period.name()).isEmpty()) {
+      record(period, entry(period).tag(), Optional.of(now));
     } else {
-      record(stay, Optional.empty(), Optional.empty());
+      record(period, Optional.empty(), Optional.empty());
     }
   }
 
-  private void readFirstNextTime(Stay stay) {
-    record(stay, entry(stay).tag(), Optional.of(REPORTED));
+  private void readFirstNextTime(RetentionPeriod period) {
+    record(period, entry(period).tag(), Optional.of(READ_FIRST));
   }
 
-  private void record(Stay stay, Optional<String> tag, Optional<Instant> readAt) {
-    entries.put(stay.name().key(), entry(stay).withTag(tag, readAt));
+  private void record(RetentionPeriod period, Optional<String> tag, Optional<Instant> readAt) {
+    entries.put(period.name().key(), entry(period).withTag(tag, readAt));
   }
 
-  private AuditedSnapshot entry(Stay stay) {
-    return Objects.requireNonNull(entries.get(stay.name().key()));
+  private AuditedSnapshot entry(RetentionPeriod period) {
+    return Objects.requireNonNull(entries.get(period.name().key()));
   }
 
   private Instant nextAudit() {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
@@ -29,7 +29,7 @@ import vaultsnapshot.core.tasks.Task;
  * differences are {@code WARNING}.
  */
 public record BucketCheck(Bucket bucket) {
-  private static final String APPLY =
+  private static final String HOW_TO_FIX =
       " If the stack created the bucket, deploy the current template, and revert any changes made outside the stack. CloudFormation's drift detection lists them. If you use your own bucket, configure it as docs/setup/existing-bucket.md describes.";
 
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
@@ -41,7 +41,7 @@ public record BucketCheck(Bucket bucket) {
    * @param facts each fault that the check found, without wording. The backup audit stores them to
    *     recognize known faults, so don't change them
    */
-  public record Finding(SetupReport.Check check, List<String> facts) {}
+  public record BucketFinding(SetupReport.Check check, List<String> facts) {}
 
   private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
     static Assessment passed(String text) {
@@ -50,20 +50,21 @@ public record BucketCheck(Bucket bucket) {
   }
 
   public List<SetupReport.Check> checks() throws InterruptedException {
-    return findings().stream().map(Finding::check).toList();
+    return findings().stream().map(BucketFinding::check).toList();
   }
 
-  public List<Finding> findings() throws InterruptedException {
+  public List<BucketFinding> findings() throws InterruptedException {
     return List.of(
-        check("bucket: versions", () -> checkVersioning(bucket.configuration().versioned())),
+        check("bucket: versions", () -> checkVersioning(bucket.configuration().isVersioned())),
         check(
             "bucket: public access",
-            () -> checkPublicAccess(bucket.configuration().publicAccessBlocked())),
-        check("bucket: lifecycle", () -> checkLifecycle(bucket.configuration().lifecycle())),
-        check("bucket: policy", () -> checkPolicy(bucket.configuration().policy())));
+            () -> checkPublicAccess(bucket.configuration().isPublicAccessBlocked())),
+        check("bucket: lifecycle", () -> checkLifecycle(bucket.configuration().readLifecycle())),
+        check("bucket: policy", () -> checkPolicy(bucket.configuration().readPolicy())));
   }
 
-  private static Finding check(String name, Task<Assessment> check) throws InterruptedException {
+  private static BucketFinding check(String name, Task<Assessment> check)
+      throws InterruptedException {
     Assessment found;
     try {
       found = check.run();
@@ -76,7 +77,7 @@ public record BucketCheck(Bucket bucket) {
               "The setting couldn't be read: " + failure.getMessage(),
               List.of(harmless ? "unavailable" : "refused"));
     }
-    return new Finding(
+    return new BucketFinding(
         new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));
   }
 
@@ -104,7 +105,7 @@ public record BucketCheck(Bucket bucket) {
     List<LifecycleRule> harmful =
         rules.stream()
             .filter(rule -> rule.removesVersions() || rule.archives())
-            .filter(rule -> !rule.tags().containsKey(Tier.TAG))
+            .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG))
             .toList();
     Map<String, List<String>> idsByHarm =
         harmful.stream()
@@ -120,7 +121,7 @@ public record BucketCheck(Bucket bucket) {
       return new Assessment(
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(String.join(" ", reasons), Tier.TAG),
+              .formatted(String.join(" ", reasons), RetentionTier.TAG),
           harmful.stream().map(BucketCheck::fact).toList());
     }
     Map<String, String> differences = differences(rules);
@@ -129,7 +130,7 @@ public record BucketCheck(Bucket bucket) {
         : new Assessment(
             WARNING,
             "The bucket's lifecycle rules need fixing: %s.%s"
-                .formatted(String.join("; ", differences.values()), APPLY),
+                .formatted(String.join("; ", differences.values()), HOW_TO_FIX),
             differences.keySet());
   }
 
@@ -157,17 +158,17 @@ public record BucketCheck(Bucket bucket) {
   private Map<String, String> differences(List<LifecycleRule> rules) {
     Map<String, String> differences = new LinkedHashMap<>();
     Optional<RetentionDays> days = bucket.settings().retentionDays();
-    for (Tier tier : Tier.values()) {
+    for (RetentionTier tier : RetentionTier.values()) {
       List<LifecycleRule> own =
           rules.stream()
-              .filter(rule -> rule.tags().equals(Map.of(Tier.TAG, tier.tagValue())))
+              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG, tier.tagValue())))
               .toList();
       Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
       Optional<Integer> expected = days.map(tier::days).or(() -> found);
       if (found.isEmpty()) {
         // Require a rule only for the hourly and manual tags. Only earlier versions of the function
         // set the other tiers' tags.
-        if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
+        if (tier == RetentionTier.HOURLY || tier == RetentionTier.MANUAL) {
           differences.put(
               "no-expiration:" + tier.tagValue(),
               "no rule expires " + tier.tagValue() + " snapshots");
@@ -197,8 +198,9 @@ public record BucketCheck(Bucket bucket) {
                 "NoncurrentDays is %d, but must be at least %d to give you time to undelete a snapshot"
                     .formatted(kept, NONCURRENT_DAYS)));
     rules.stream()
-        .filter(
-            rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
+        .filter(rule ->
+            rule.removesVersions()
+                && !RetentionTier.isExpiryTagValue(rule.tags().getOrDefault(RetentionTier.TAG, "")))
         .forEach(rule ->
             differences.put(
                 "removes-kept:" + rule.id(),
@@ -234,7 +236,7 @@ public record BucketCheck(Bucket bucket) {
     if (unproven.isEmpty()) {
       return Assessment.passed("The bucket policy protects the snapshots.");
     }
-    Collection<String> absent = missingDenials(policy.atBest()).values();
+    Collection<String> absent = missingDenials(policy.assumingUnknownConditionsHold()).values();
     List<String> unconfirmed =
         unproven.values().stream().filter(denial -> !absent.contains(denial)).toList();
     List<String> sentences = new ArrayList<>();
@@ -246,7 +248,7 @@ public record BucketCheck(Bucket bucket) {
           "This check can't confirm that the bucket policy denies %s. The statement is missing, has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does."
               .formatted(String.join(" or ", unconfirmed)));
     }
-    return new Assessment(WARNING, String.join(" ", sentences) + APPLY, unproven.keySet());
+    return new Assessment(WARNING, String.join(" ", sentences) + HOW_TO_FIX, unproven.keySet());
   }
 
   /** Returns the text of each denial that the policy lacks, by its fact. */

@@ -54,7 +54,7 @@ final class BucketPolicy {
       if (key.equals(IF_NONE_MATCH)) {
         // A negated operator holds for a request that lacks the key.
         return operator.equals("Null")
-            ? Optional.of(lists("true"))
+            ? Optional.of(hasValue("true"))
             : trueOrUnknown(operator.startsWith("StringNot") && !values.isEmpty());
       }
       String value = request.get(key);
@@ -62,16 +62,16 @@ final class BucketPolicy {
         return Optional.empty();
       }
       if (operator.equals("Null")) {
-        return Optional.of(lists("false"));
+        return Optional.of(hasValue("false"));
       }
-      return Optional.of(operator.contains("StringNot") ? !lists(value) : lists(value));
+      return Optional.of(operator.contains("StringNot") ? !hasValue(value) : hasValue(value));
     }
 
     private static Optional<Boolean> trueOrUnknown(boolean isProven) {
       return isProven ? Optional.of(true) : Optional.empty();
     }
 
-    private boolean lists(String value) {
+    private boolean hasValue(String value) {
       return values.stream().anyMatch(value::equalsIgnoreCase);
     }
   }
@@ -82,13 +82,13 @@ final class BucketPolicy {
   }
 
   /** Returns the most that the policy could deny: each unknown condition is assumed to hold. */
-  BucketPolicy atBest() {
+  BucketPolicy assumingUnknownConditionsHold() {
     return new BucketPolicy(denials, /* unknownHolds= */ true);
   }
 
   static BucketPolicy parse(Optional<String> json) {
     return new BucketPolicy(
-        json.flatMap(Json::object).stream()
+        json.flatMap(Json::parseObject).stream()
             .flatMap(policy -> list(policy, "Statement"))
             .filter(JsonObject.class::isInstance)
             .map(JsonElement::getAsJsonObject)
@@ -100,13 +100,14 @@ final class BucketPolicy {
 
   /** Returns whether a statement denies {@code action} for {@code resource}. */
   boolean denies(String action, String resource) {
-    return applying(action, resource, REQUEST).findAny().isPresent();
+    return conditionsOfDenyingStatements(action, resource, REQUEST).findAny().isPresent();
   }
 
   /** Returns whether a statement denies {@code action} for {@code resource} without TLS. */
   boolean deniesPlainHttp(String action, String resource) {
     // The operator Null only tests whether a request has the key, and every request has this one.
-    return applying(action, resource, Map.of(TLS, "false", IS_AWS_SERVICE, "false"))
+    return conditionsOfDenyingStatements(
+            action, resource, Map.of(TLS, "false", IS_AWS_SERVICE, "false"))
         .flatMap(List::stream)
         .anyMatch(test -> test.key().equals(TLS) && !test.operator().equals("Null"));
   }
@@ -115,13 +116,13 @@ final class BucketPolicy {
   boolean deniesOverwriting(String resource) {
     Map<String, String> upload =
         Map.of(TLS, "true", IS_AWS_SERVICE, "false", CREATES_OBJECT, "true");
-    return applying("s3:PutObject", resource, upload)
+    return conditionsOfDenyingStatements("s3:PutObject", resource, upload)
         .flatMap(List::stream)
         .anyMatch(test -> test.key().equals(IF_NONE_MATCH));
   }
 
   /** Returns the conditions of each statement that denies this request. */
-  private Stream<List<Condition>> applying(
+  private Stream<List<Condition>> conditionsOfDenyingStatements(
       String action, String resource, Map<String, String> request) {
     return denials.stream()
         .filter(statement ->

@@ -8,7 +8,7 @@ import vaultsnapshot.core.catalog.RetentionDecrease;
 import vaultsnapshot.core.catalog.RetentionHistory;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
-import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 
@@ -17,13 +17,15 @@ import vaultsnapshot.core.vault.discovery.SealStatus;
  *
  * @param sealType the type of the cluster's seal; empty if no active node was found
  */
-record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, Optional<String> sealType) {
+record ProtectionNotes(
+    SnapshotCatalog catalog, SnapshotListing listing, Optional<String> sealType) {
   private static final String SPARE_KEY = "spare key";
 
   List<SetupReport.Check> find() throws InterruptedException {
     List<SetupReport.Check> notes = new ArrayList<>();
     try {
-      for (RetentionDecrease decrease : new RetentionHistory(catalog, folder).pending()) {
+      for (RetentionDecrease decrease :
+          new RetentionHistory(catalog, listing).findPendingDecreases()) {
         notes.add(note(RetentionDecrease.SUBJECT, decrease.describe()));
       }
     } catch (IOException failure) {
@@ -35,7 +37,7 @@ record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, Optional
     boolean usesKms = sealType.equals(Optional.of("awskms"));
     boolean mayUseKms = sealType.equals(Optional.of(SealStatus.UNKNOWN_AUTO_UNSEAL));
     try {
-      if ((usesKms || mayUseKms) && new SpareKeyFolder(catalog.bucket()).list().isEmpty()) {
+      if ((usesKms || mayUseKms) && new SpareKeyStore(catalog.bucket()).list().isEmpty()) {
         notes.add(
             note(
                 SPARE_KEY,

@@ -52,6 +52,6 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
   }
 
   public String toJson() {
-    return RecordJson.printResult("checked", passed(), this);
+    return RecordJson.formatResult("checked", passed(), this);
   }
 }

@@ -34,7 +34,7 @@ final class GoodArchivesTest {
                 46301,
                 Set.of("127.0.0.1:18601", "127.0.0.1:18611", "127.0.0.1:18621")));
     assertThat(vault.unknownContent()).isEmpty();
-    assertThat(Verification.of(RealSnapshots.openBao(), chunkBytes).entries()).isEqualTo(27);
+    assertThat(Verification.of(RealSnapshots.openBao(), chunkBytes).entryCount()).isEqualTo(27);
   }
 
   /** For members of 8 GiB and more, Go's tar writer uses a pax header. The usual header says 0. */
@@ -50,7 +50,7 @@ final class GoodArchivesTest {
             })
             .build();
 
-    assertThat(Verification.of(archive).entries()).isEqualTo(3);
+    assertThat(Verification.of(archive).entryCount()).isEqualTo(3);
   }
 
   @ParameterizedTest

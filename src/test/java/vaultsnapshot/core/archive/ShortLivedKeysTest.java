@@ -36,7 +36,7 @@ final class ShortLivedKeysTest {
       StringBuilder key = new StringBuilder();
       random.ints(random.nextInt(6), 0, parts.size()).forEach(part -> key.append(parts.get(part)));
       byte[] entry = ("ab" + key + "/").getBytes(UTF_8);
-      assertThat(LastingData.isShortLived(entry, 2, entry.length - 1))
+      assertThat(LongLivedSize.isShortLived(entry, 2, entry.length - 1))
           .as("%s", key)
           .isEqualTo(SHORT_LIVED.matcher(key).lookingAt());
     }

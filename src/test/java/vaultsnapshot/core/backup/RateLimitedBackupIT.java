@@ -29,7 +29,7 @@ final class RateLimitedBackupIT {
 
       Receipt receipt = backup.run(BackupFixture.scheduled("2026-11-22T02:00:00Z"));
 
-      JsonObject fields = Json.object(receipt.toJson()).orElseThrow();
+      JsonObject fields = Json.parseObject(receipt.toJson()).orElseThrow();
       assertThat(Json.wholeNumber(fields, "attempts")).hasValue(1L);
       assertThat(Json.flag(fields, "tokenRevoked")).hasValue(true);
     }

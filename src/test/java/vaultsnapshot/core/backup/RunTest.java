@@ -10,11 +10,13 @@ final class RunTest {
 
   @Test
   void revocationTakesAtMostHalfOfTheRemainingTime() {
-    assertThat(Run.revocationDeadline(NOW, NOW.plusSeconds(8))).isEqualTo(NOW.plusSeconds(4));
+    assertThat(RunContext.revocationDeadline(NOW, NOW.plusSeconds(8)))
+        .isEqualTo(NOW.plusSeconds(4));
   }
 
   @Test
   void revocationTakesAtMostTenSeconds() {
-    assertThat(Run.revocationDeadline(NOW, NOW.plusSeconds(600))).isEqualTo(NOW.plusSeconds(10));
+    assertThat(RunContext.revocationDeadline(NOW, NOW.plusSeconds(600)))
+        .isEqualTo(NOW.plusSeconds(10));
   }
 }

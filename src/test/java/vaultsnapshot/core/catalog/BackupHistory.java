@@ -129,7 +129,7 @@ final class BackupHistory {
     bucket.refusals = faults && random.nextInt(10) == 0 ? 1 + random.nextInt(20) : 0;
     try {
       new RetentionTagger(bucket.catalog(FakeBucket.settings(withoutRetentionDays ? "" : settings)))
-          .tagDue();
+          .tagExpired();
     } catch (IOException refused) {
       assertThat(faults).as(refused.toString()).isTrue();
       tagsWereRefused = true;
@@ -158,18 +158,18 @@ final class BackupHistory {
       for (Stored each : listed.subList(0, listed.size() - 3)) {
         bucket
             .tags(each.name().key())
-            .putIfAbsent(Tier.TAG, longestTier(before, each.day()).tagValue());
+            .putIfAbsent(RetentionTier.TAG, longestTier(before, each.day()).tagValue());
         before = each.day();
       }
     }
     withoutRetentionDays = false;
   }
 
-  private static Tier longestTier(LocalDate before, LocalDate day) {
-    return Stream.of(Tier.MONTHLY, Tier.WEEKLY, Tier.DAILY)
+  private static RetentionTier longestTier(LocalDate before, LocalDate day) {
+    return Stream.of(RetentionTier.MONTHLY, RetentionTier.WEEKLY, RetentionTier.DAILY)
         .filter(tier -> before.isBefore(tier.periodStart(day)))
         .findFirst()
-        .orElse(Tier.HOURLY);
+        .orElse(RetentionTier.HOURLY);
   }
 
   /** Lets time pass. */

@@ -46,12 +46,12 @@ final class RetentionHistoryTest {
           """)
   void shorterPeriodAppliesThreeDaysAfterItsFirstBackup(
       String snapshots, String periods, String hours) throws Exception {
-    SnapshotListing folder = store(snapshots);
-    RetentionHistory history = new RetentionHistory(catalog, folder);
+    SnapshotListing listing = store(snapshots);
+    RetentionHistory history = new RetentionHistory(catalog, listing);
 
-    assertThat(history.periodsAt(folder.newestTime()).map(RetentionDays::text)).hasValue(periods);
+    assertThat(history.periodsAt(listing.newestTime()).map(RetentionDays::text)).hasValue(periods);
     assertThat(
-            history.pending().stream()
+            history.findPendingDecreases().stream()
                 .map(decrease ->
                     decrease.appliesAt().map(RetentionHistoryTest::hourOf).orElse("unknown"))
                 .collect(Collectors.joining(" ")))
@@ -107,7 +107,7 @@ final class RetentionHistoryTest {
       }
       previous = key;
     }
-    return catalog.listFolder();
+    return catalog.readListing();
   }
 
   private static RetentionDays daily(int days) {

@@ -26,7 +26,7 @@ final class RetentionPromise {
       NavigableMap<String, Stored> known, String key, String retentionDays) {
     RetentionDays days = RetentionDays.parse(retentionDays).orElseThrow();
     Stored snapshot = known.get(key);
-    boolean manual = snapshot.name().manual();
+    boolean manual = snapshot.name().isManual();
     List<Stored> newer = ofKind(manual, known.tailMap(key, false));
     if (newer.size() < 3) {
       return Instant.MAX;
@@ -40,7 +40,8 @@ final class RetentionPromise {
       return promised;
     }
     List<Stored> older = ofKind(false, known.headMap(key, false).descendingMap());
-    for (Tier tier : List.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)) {
+    for (RetentionTier tier :
+        List.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)) {
       Duration duration = Duration.ofDays(tier.days(days));
       LocalDate start = tier.periodStart(snapshot.day());
       if (older.isEmpty() || older.getFirst().day().isBefore(start)) {
@@ -64,7 +65,7 @@ final class RetentionPromise {
   /** Returns the first three manual or scheduled snapshots. */
   private static List<Stored> ofKind(boolean manual, Map<String, Stored> snapshots) {
     return snapshots.values().stream()
-        .filter(each -> each.name().manual() == manual)
+        .filter(each -> each.name().isManual() == manual)
         .limit(3)
         .toList();
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 
 /** The exact end of single snapshots' retention. {@link RetentionTest} plays whole years. */
@@ -36,16 +36,16 @@ final class RetentionRulesTest {
     "03-08T01, 03-08T02, 03-09T23, DAILY, 2026-03-23T00"
   })
   void scheduledSnapshotGetsItsLongestPeriod(
-      String before, String time, String after, Tier tier, String end) {
+      String before, String time, String after, RetentionTier tier, String end) {
     List<ListedSnapshot> all = new ArrayList<>();
     for (String each : List.of(before, time, after, "12-01T00", "12-02T00", "12-03T00")) {
       all.add(scheduled(each));
     }
 
-    Stay stay = Retention.of(all, DAYS).get(1);
+    RetentionPeriod period = Retention.periodsOf(all, DAYS).get(1);
 
-    assertThat(stay.tier()).hasValue(tier);
-    assertThat(stay.end()).isEqualTo(end + ":00:00Z");
+    assertThat(period.tier()).hasValue(tier);
+    assertThat(period.end()).isEqualTo(end + ":00:00Z");
   }
 
   @Test
@@ -55,8 +55,8 @@ final class RetentionRulesTest {
             .map(RetentionRulesTest::scheduled)
             .toList();
 
-    assertThat(Retention.of(all, DAYS))
-        .extracting(Stay::end)
+    assertThat(Retention.periodsOf(all, DAYS))
+        .extracting(RetentionPeriod::end)
         .containsExactly(
             Instant.parse("2027-04-08T01:00:00Z"), Instant.MAX, Instant.MAX, Instant.MAX);
   }
@@ -68,10 +68,10 @@ final class RetentionRulesTest {
 
   @Test
   void shortestPeriodsIncludeTheNewestSnapshots() {
-    List<Stay> stays =
-        Retention.atLeast(List.of(scheduled("03-04T01"), scheduled("03-04T02")), DAYS);
+    List<RetentionPeriod> periods =
+        Retention.minimumPeriodsOf(List.of(scheduled("03-04T01"), scheduled("03-04T02")), DAYS);
 
-    assertThat(stays).extracting(Stay::isLongTerm).containsExactly(true, false);
-    assertThat(stays.getLast().end()).isEqualTo("2026-03-06T02:00:00Z");
+    assertThat(periods).extracting(RetentionPeriod::isLongTerm).containsExactly(true, false);
+    assertThat(periods.getLast().end()).isEqualTo("2026-03-06T02:00:00Z");
   }
 }

@@ -83,7 +83,7 @@ final class RetentionTaggerTest {
     assertThat(expiring()).isEmpty();
     new RetentionTagger(
             new SnapshotCatalog(bucket.bucket(FakeBucket.settings(UNKNOWN_RETENTION_DAYS))))
-        .tagDue();
+        .tagExpired();
     assertThat(expiring()).isEmpty();
     backup.run(BackupFixture.scheduled("2026-11-23T02:00:00Z"));
     assertThat(expiring()).containsExactly(OLD);
@@ -105,7 +105,7 @@ final class RetentionTaggerTest {
     }
     new RetentionTagger(
             new SnapshotCatalog(bucket.bucket(FakeBucket.settings(UNKNOWN_RETENTION_DAYS))))
-        .tagDue();
+        .tagExpired();
     assertThat(expiring()).containsExactly("prod/20260802T050000Z-a.snap");
   }
 
@@ -118,7 +118,7 @@ final class RetentionTaggerTest {
     put("prod/20261119T020000Z-a.snap");
     put("prod/20261121T020000Z-a.snap");
     new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings(RETENTION_DAYS))))
-        .tagDue();
+        .tagExpired();
     assertThat(expiring()).contains(OLD);
   }
 
@@ -178,7 +178,7 @@ final class RetentionTaggerTest {
       }
     }
     putDailyInNovember(18, 19, 20, 21);
-    new RetentionTagger(bucket.catalog()).tagDue();
+    new RetentionTagger(bucket.catalog()).tagExpired();
     assertThat(expiring()).isEqualTo(expected);
   }
 
@@ -212,7 +212,7 @@ final class RetentionTaggerTest {
     IntStream.range(0, 4).forEach(i -> put(consecutiveKey(i)));
     putDailyInNovember(18, 19, 20, 21);
     bucket.refusing(ALWAYS, "HEAD " + consecutiveKey(1) + ".*", status, code);
-    new RetentionTagger(bucket.catalog()).tagDue();
+    new RetentionTagger(bucket.catalog()).tagExpired();
     assertThat(expiring()).containsExactly(consecutiveKey(3));
   }
 
@@ -284,7 +284,7 @@ final class RetentionTaggerTest {
     for (String time : List.of("0701T0500", "1118T0500", "1119T0500", "1121T0240")) {
       put("prod/2026" + time + "00Z-a.snap");
     }
-    new RetentionTagger(bucket.catalog()).tagDue();
+    new RetentionTagger(bucket.catalog()).tagExpired();
     assertThat(expiring()).contains("prod/20260701T050000Z-a.snap");
   }
 
@@ -380,7 +380,8 @@ final class RetentionTaggerTest {
 
   private List<String> expiring() {
     return bucket.keys().stream()
-        .filter(key -> Tier.isTag(bucket.tags(key).getOrDefault("retention", "")))
+        .filter(
+            key -> RetentionTier.isExpiryTagValue(bucket.tags(key).getOrDefault("retention", "")))
         .toList();
   }
 

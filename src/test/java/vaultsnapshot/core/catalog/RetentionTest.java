@@ -95,7 +95,8 @@ final class RetentionTest {
     for (int day = 0; day < 10; day++) {
       history.backUp(HOUR, 1);
       SnapshotCatalog catalog = history.bucket.catalog(FakeBucket.settings(shortTiers + ",70"));
-      assertThat(new RetentionHistory(catalog, catalog.listFolder()).pending()).isEmpty();
+      assertThat(new RetentionHistory(catalog, catalog.readListing()).findPendingDecreases())
+          .isEmpty();
     }
     assertThat(history.decreaseAlerts)
         .singleElement()
@@ -218,11 +219,12 @@ final class RetentionTest {
 
     assertThat(history.audit()).singleElement().asString().contains("expired: " + key + ".");
     SnapshotCatalog catalog = history.bucket.catalog(FakeBucket.settings("90,90,90,90"));
-    assertThat(Retention.of(catalog.list(), RetentionDays.parse("90,90,90,90").orElseThrow()))
+    assertThat(
+            Retention.periodsOf(catalog.list(), RetentionDays.parse("90,90,90,90").orElseThrow()))
         .as("the tier is still that of the longest period")
-        .filteredOn(stay -> stay.name().key().equals("prod/20260201T003000Z.snap"))
-        .extracting(Retention.Stay::tier)
-        .containsExactly(Optional.of(Tier.HOURLY));
+        .filteredOn(period -> period.name().key().equals("prod/20260201T003000Z.snap"))
+        .extracting(Retention.RetentionPeriod::tier)
+        .containsExactly(Optional.of(RetentionTier.HOURLY));
   }
 
   @Test

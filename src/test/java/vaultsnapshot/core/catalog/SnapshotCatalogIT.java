@@ -182,7 +182,7 @@ final class SnapshotCatalogIT {
     }
     lockedCatalog.putReceipt(NAME, "{}");
     lockedCatalog.tagRetention(NAME, "daily");
-    assertThat(lockedCatalog.retention(NAME)).contains("daily");
+    assertThat(lockedCatalog.readRetentionTag(NAME)).contains("daily");
   }
 
   @Test
@@ -211,27 +211,27 @@ final class SnapshotCatalogIT {
     assertThat(listed)
         .extracting(one -> one.name().scheduledAt())
         .isSortedAccordingTo(Comparator.reverseOrder());
-    assertThat(catalog.since(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
+    assertThat(catalog.takenSince(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
   }
 
   @Test
   void receiptIsNotOverwritten() throws Exception {
-    assertThat(catalog.bucket().text(NAME.receiptKey())).isEmpty();
+    assertThat(catalog.bucket().readText(NAME.receiptKey())).isEmpty();
     catalog.putReceipt(NAME, "{\"first\":1}");
     assertThatThrownBy(() -> catalog.putReceipt(NAME, "{\"second\":2}"))
         .isInstanceOf(BucketException.class)
         .hasMessageContaining("PreconditionFailed");
-    assertThat(catalog.bucket().text(NAME.receiptKey())).contains("{\"first\":1}");
+    assertThat(catalog.bucket().readText(NAME.receiptKey())).contains("{\"first\":1}");
   }
 
   @Test
   void retentionTagReplacesAllTags() throws Exception {
     store(NAME, SMALL, METADATA);
-    assertThat(catalog.retention(NAME)).isEmpty();
+    assertThat(catalog.readRetentionTag(NAME)).isEmpty();
     catalog.tagRetention(NAME, "daily");
     catalog.putReceipt(NAME, "{}");
     catalog.tagRetention(NAME, "weekly");
-    assertThat(catalog.retention(NAME)).contains("weekly");
+    assertThat(catalog.readRetentionTag(NAME)).contains("weekly");
     assertThat(
             s3.getObjectTagging(request -> request.bucket(settings.bucket()).key(NAME.receiptKey()))
                 .tagSet())

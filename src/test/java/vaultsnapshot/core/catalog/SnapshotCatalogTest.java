@@ -161,7 +161,7 @@ final class SnapshotCatalogTest {
         page("", "20261122T020000Z.snap"));
     assertThat(catalog.list())
         .extracting(
-            listed -> listed.name().stamp() + listed.name().label().orElse(""),
+            listed -> listed.name().formatTime() + listed.name().label().orElse(""),
             ListedSnapshot::hasReceipt)
         .containsExactly(
             tuple("20261122T020000Z", false),
@@ -185,7 +185,7 @@ final class SnapshotCatalogTest {
   @Test
   void receiptIsRead() throws Exception {
     bucket.put(RECEIPT, CONTENT, Map.of());
-    assertThat(catalog.bucket().text(NAME.receiptKey())).contains("{\"a\":1}");
+    assertThat(catalog.bucket().readText(NAME.receiptKey())).contains("{\"a\":1}");
   }
 
   @Test
@@ -202,7 +202,7 @@ final class SnapshotCatalogTest {
   void tooLargeReceiptIsRefused() {
     bucket.put(RECEIPT, new byte[2 << 20], Map.of());
     for (int i = 0; i < 10; i++) {
-      assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
+      assertThatThrownBy(() -> catalog.bucket().readText(NAME.receiptKey()))
           .is(PERMANENT)
           .hasMessageContaining("larger than the maximum of 1048576 bytes");
     }
@@ -210,7 +210,7 @@ final class SnapshotCatalogTest {
 
   @Test
   void missingReceiptIsEmpty() throws Exception {
-    assertThat(catalog.bucket().text(NAME.receiptKey())).isEmpty();
+    assertThat(catalog.bucket().readText(NAME.receiptKey())).isEmpty();
   }
 
   @Test
@@ -232,13 +232,13 @@ final class SnapshotCatalogTest {
   void gateways404ForTagsIsAnError() {
     bucket.answering("GET .*tagging.*", LoopbackServer.text(404, "404 page not found"));
 
-    assertThatThrownBy(() -> catalog.retention(NAME)).hasMessageContaining("404");
+    assertThatThrownBy(() -> catalog.readRetentionTag(NAME)).hasMessageContaining("404");
   }
 
   @Test
   void missingBucketIsAnError() {
     bucket.refusing(9, ".*", 404, "NoSuchBucket");
-    assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
+    assertThatThrownBy(() -> catalog.bucket().readText(NAME.receiptKey()))
         .is(PERMANENT)
         .hasMessageContaining("NoSuchBucket");
     assertThatThrownBy(() -> catalog.tagRetention(NAME, "weekly"))
@@ -277,14 +277,14 @@ final class SnapshotCatalogTest {
   void tagsAreRead() throws Exception {
     bucket.put(KEY, CONTENT, Map.of());
     bucket.tag(KEY, Map.of("retention", "daily"));
-    assertThat(catalog.retention(NAME)).contains("daily");
+    assertThat(catalog.readRetentionTag(NAME)).contains("daily");
   }
 
   @Test
   void truncatedReceiptIsRefused() {
     bucket.put(RECEIPT, CONTENT, Map.of());
     bucket.cutting(GET, 3);
-    assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
+    assertThatThrownBy(() -> catalog.bucket().readText(NAME.receiptKey()))
         .is(TEMPORARY)
         .hasMessageContaining("the connection broke before all 7 bytes were read");
   }
@@ -311,7 +311,7 @@ final class SnapshotCatalogTest {
 
   @Test
   void otherProbesLookUpAndList() throws Exception {
-    catalog.find(catalog.testName());
+    catalog.find(catalog.nameForPermissionTest());
     catalog.list();
     assertThat(bucket.requests(HEAD + "|" + LIST)).hasSize(2).isEqualTo(bucket.requests(".*"));
   }
@@ -401,14 +401,14 @@ final class SnapshotCatalogTest {
   @Test
   void requestEndsAtItsDeadline() {
     bucket.answering(LIST, noAnswer());
-    assertThatThrownBy(() -> catalog.until(Instant.now().plusSeconds(3)).list())
+    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().plusSeconds(3)).list())
         .is(TEMPORARY)
         .hasMessageContaining("the request timed out before S3 responded");
   }
 
   @Test
   void noRequestIsSentAfterTheDeadline() {
-    assertThatThrownBy(() -> catalog.until(Instant.now().minusSeconds(1)).list())
+    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().minusSeconds(1)).list())
         .is(TEMPORARY)
         .hasMessage(
             "s3://backups/prod/: ListObjectsV2 wasn't sent, because the run timed out. The log shows how long each stage took");

@@ -26,13 +26,14 @@ final class SnapshotLookupTest {
         "20261122T020000Z"
       })
   void nameAcceptsKeysWithoutFolderOrExtension(String key) {
-    assertThat(catalog.name(key).map(SnapshotName::key)).contains("prod/20261122T020000Z.snap");
+    assertThat(catalog.parseName(key).map(SnapshotName::key))
+        .contains("prod/20261122T020000Z.snap");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"vault/other/20261122T020000Z.snap", "20261122", "prod/"})
   void otherKeysHaveNoName(String key) {
-    assertThat(catalog.name(key)).isEmpty();
+    assertThat(catalog.parseName(key)).isEmpty();
   }
 
   @Test
@@ -42,7 +43,7 @@ final class SnapshotLookupTest {
 
   @Test
   void archivedSnapshotIsListedButNotReadable() throws Exception {
-    SnapshotName name = catalog.name("20261122T020000Z").orElseThrow();
+    SnapshotName name = catalog.parseName("20261122T020000Z").orElseThrow();
     bucket.put(name.key(), CONTENT, Map.of());
     assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(true);
     bucket.header(name.key(), "x-amz-storage-class", "GLACIER");
@@ -60,7 +61,7 @@ final class SnapshotLookupTest {
   @Test
   void sinceUsesTheTimeOfTheData() throws Exception {
     storeWithALateEvent();
-    assertThat(catalog.since(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
+    assertThat(catalog.takenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
   }
@@ -69,14 +70,14 @@ final class SnapshotLookupTest {
   void clustersThatShareAFolderAreReported() throws Exception {
     storeFrom("a", "20261122T010000Z", "20261122T020000Z");
     storeFrom("b", "20261122T030000Z", "20261122T040000Z");
-    assertThat(new SharedFolder(catalog).findProblem()).as("a rebuilt cluster").isEmpty();
+    assertThat(new SharedPrefixCheck(catalog).findProblem()).as("a rebuilt cluster").isEmpty();
     storeFrom("a", "20261122T043000Z-before-restore");
-    assertThat(new SharedFolder(catalog).findProblem()).as("a mistaken restore").isEmpty();
+    assertThat(new SharedPrefixCheck(catalog).findProblem()).as("a mistaken restore").isEmpty();
     storeFrom("a", "20261122T050000Z");
-    assertThat(new SharedFolder(catalog).findProblem()).as("the old data restored").isEmpty();
+    assertThat(new SharedPrefixCheck(catalog).findProblem()).as("the old data restored").isEmpty();
 
     storeFrom("b", "20261122T060000Z");
-    assertThat(new SharedFolder(catalog).findProblem().orElseThrow())
+    assertThat(new SharedPrefixCheck(catalog).findProblem().orElseThrow())
         .startsWith(
             "Several clusters store their snapshots in prod/: the cluster at https://a (ID a), the"
                 + " cluster at https://b (ID b). You could restore the wrong cluster's data. Give each its own CLUSTER_NAME");

@@ -21,14 +21,14 @@ final class SnapshotNameTest {
   void scheduledSnapshotIsNamedAfterItsTime() {
     assertThat(SCHEDULED.key()).isEqualTo("prod/20261122T020000Z.snap");
     assertThat(SCHEDULED.receiptKey()).isEqualTo("prod/20261122T020000Z.json");
-    assertThat(SCHEDULED.manual()).isFalse();
+    assertThat(SCHEDULED.isManual()).isFalse();
   }
 
   @Test
   void manualSnapshotHasItsLabelInItsName() {
     assertThat(MANUAL.key()).isEqualTo("prod/20261122T020000Z-before-upgrade.snap");
     assertThat(MANUAL.receiptKey()).isEqualTo("prod/20261122T020000Z-before-upgrade.json");
-    assertThat(MANUAL.manual()).isTrue();
+    assertThat(MANUAL.isManual()).isTrue();
   }
 
   @Test

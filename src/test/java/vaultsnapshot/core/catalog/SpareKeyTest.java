@@ -51,7 +51,9 @@ final class SpareKeyTest {
       try {
         SpareKey spare = SpareKey.fromJson("file", text.toString());
         assertThat(SpareKey.fromJson("file", spare.toJson())).isEqualTo(spare);
-        assertThat(new String(spare.header(), StandardCharsets.US_ASCII).lines()).hasSize(8);
+        assertThat(
+                new String(spare.additionalAuthenticatedData(), StandardCharsets.US_ASCII).lines())
+            .hasSize(8);
         read++;
       } catch (ExplainedException refused) {
         assertThat(refused).hasMessageContaining("spare key").hasMessageContaining("Use ");

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
 
 final class GatewayHeadersTest {
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   /** The console of Secrets Manager stores each value as a text. */
   @ParameterizedTest
@@ -23,7 +23,7 @@ final class GatewayHeadersTest {
     String secret = "{\"token\":\"t\",\"headers\":" + headers + "}";
     assertThat(ClusterSecret.read(secret, key -> key, problems).headers().byName())
         .isEqualTo(Map.of("A", new Secret("b c")));
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
@@ -31,10 +31,10 @@ final class GatewayHeadersTest {
     Random random = Seed.random();
     int accepted = 0;
     for (int i = 0; i < 2_000; i++) {
-      Problems found = new Problems();
+      InputProblems found = new InputProblems();
       String text = Json.of(word(random), word(random)).toString();
       GatewayHeaders headers = GatewayHeaders.read("headers", text, found);
-      if (found.found().isEmpty()) {
+      if (found.all().isEmpty()) {
         accepted++;
         headers
             .byName()

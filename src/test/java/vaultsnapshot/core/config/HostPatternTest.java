@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 final class HostPatternTest {
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @ParameterizedTest
   @CsvSource({
@@ -39,7 +39,7 @@ final class HostPatternTest {
   @ValueSource(strings = {"*", "*.com", "*.*.example.com", "a.*.com", "https://a.b", "a b", "a/b"})
   void invalidPatternIsRefused(String pattern) {
     assertThat(read(pattern)).isEmpty();
-    assertThat(problems.found()).singleElement().asString().contains("must be a list of hosts");
+    assertThat(problems.all()).singleElement().asString().contains("must be a list of hosts");
   }
 
   private Optional<HostPattern> read(String pattern) {

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 final class ProxySettingsTest {
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   /** The expected results are those of Go's package httpproxy, which {@code vault} uses. */
   @ParameterizedTest
@@ -56,7 +56,7 @@ final class ProxySettingsTest {
   @ValueSource(strings = {"socks5://me:canary@proxy:1080", "http://me:canary@", "http://a canary"})
   void otherProxiesAreRefused(String proxy) {
     read(Map.of("HTTPS_PROXY", proxy));
-    assertThat(problems.found())
+    assertThat(problems.all())
         .singleElement()
         .asString()
         .startsWith("HTTPS_PROXY isn't an HTTP proxy")
@@ -74,7 +74,7 @@ final class ProxySettingsTest {
     ProxySettings.readForCli(
         new Environment(Map.of("VAULT_PROXY_ADDR", proxy), problems), List.of(address));
 
-    assertThat(problems.found()).hasSize(isRefused ? 1 : 0);
+    assertThat(problems.all()).hasSize(isRefused ? 1 : 0);
   }
 
   @Test

@@ -9,21 +9,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.aws.AwsEndpoints;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 final class SamLocalTest {
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @Test
   void onlyWrongSettingsOfALocalRunGetAdvice() {
     Environment local = new Environment(Map.of("AWS_SAM_LOCAL", "true"), problems);
-    SamLocal.addAdvice(local);
-    assertThat(problems.found()).isEmpty();
+    SamLocal.addEnvFileHint(local);
+    assertThat(problems.all()).isEmpty();
     Settings.read(local);
-    SamLocal.addAdvice(new Environment(Map.of(), problems));
-    assertThat(problems.found()).noneMatch(problem -> problem.contains("--env-vars"));
-    SamLocal.addAdvice(local);
-    assertThat(problems.found().getLast()).contains("--env-vars", "env.example.json");
+    SamLocal.addEnvFileHint(new Environment(Map.of(), problems));
+    assertThat(problems.all()).noneMatch(problem -> problem.contains("--env-vars"));
+    SamLocal.addEnvFileHint(local);
+    assertThat(problems.all().getLast()).contains("--env-vars", "env.example.json");
   }
 
   @Test
@@ -42,7 +42,7 @@ final class SamLocalTest {
     assertThat(endpoints(a.get().toString(), "")).isEqualTo(new AwsEndpoints(a, a));
     assertThat(endpoints("", b.get().toString())).isEqualTo(new AwsEndpoints(b, Optional.empty()));
     assertThat(endpoints(a.get().toString(), b.get().toString())).isEqualTo(new AwsEndpoints(b, a));
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   /** Ignoring the value would send a test to the real AWS. */
@@ -50,7 +50,7 @@ final class SamLocalTest {
   @ValueSource(strings = {"localhost:4566", "http://", "http://a b", "4566"})
   void wrongEndpointIsRefused(String text) {
     endpoints(text, "");
-    assertThat(problems.found())
+    assertThat(problems.all())
         .singleElement()
         .asString()
         .startsWith("AWS_ENDPOINT_URL isn't a valid URL");

@@ -49,7 +49,7 @@ final class AwsSettingsErrorTest {
                 .build()) {
       Bucket bucket = new Bucket(s3, new StorageSettings("backups", "prod", true), deadline);
       BucketException failure =
-          catchThrowableOfType(BucketException.class, bucket.configuration()::versioned);
+          catchThrowableOfType(BucketException.class, bucket.configuration()::isVersioned);
       assertThat(failure)
           .hasMessageContaining("AWS_USE_FIPS_ENDPOINT")
           .hasMessageNotContaining("NAT");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.BackupRequest.Action;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.Seed;
@@ -22,7 +22,7 @@ final class EventReaderTest {
   private static final Instant NOW = Instant.parse("2026-11-23T02:00:41Z");
   private static final String REQUEST_ID = "1b0f1a8b-0000-4000-8000-5e5a0e5e5a0e";
 
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @Test
   void scheduledEventSetsTheBackupTime() throws IOException {
@@ -85,7 +85,7 @@ final class EventReaderTest {
     assertThat(read(event).label()).contains("before-upgrade");
     assertThat(read(event.replace("label", "action").replace("before-upgrade", "check")).action())
         .isEqualTo(Action.CHECK);
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
@@ -97,7 +97,7 @@ final class EventReaderTest {
             "account":"123456789012","time":"2026-11-23T02:00:00Z","region":"eu-west-1",
             "resources":["arn:aws:scheduler:eu-west-1:123456789012:schedule/default/x"],"detail":"{}"}
             """);
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     assertThat(request.scheduledAt()).isEqualTo("2026-11-23T02:00:00Z");
     assertThat(request.label()).isEmpty();
   }
@@ -129,7 +129,7 @@ final class EventReaderTest {
       })
   void invalidEventIsRefused(String event, String problem) {
     read(event);
-    assertThat(problems.found()).singleElement().asString().startsWith(problem);
+    assertThat(problems.all()).singleElement().asString().startsWith(problem);
   }
 
   @Test
@@ -137,9 +137,9 @@ final class EventReaderTest {
     assertThat(List.of("null", "{}", "{'detail':{'action':'audit'}}"))
         .allMatch(event -> readAuditAction(event) == AuditAction.AUDIT);
     assertThat(readAuditAction("{'detail':{'action':'age'}}")).isEqualTo(AuditAction.AGE);
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     readAuditAction("{'detail':{'action':'repair','label':'x'}}");
-    assertThat(problems.found())
+    assertThat(problems.all())
         .containsExactly(
             "detail has unknown keys: label. The event's \"detail\" object accepts only: action",
             "detail.action is 'repair'. Use \"audit\" or \"age\"");
@@ -156,17 +156,17 @@ final class EventReaderTest {
     assertThat(read("{" + member + "}").label()).contains("by-hand");
     assertThat(read("{'time':'2026-11-23T02:00:00Z'," + member + "}").label()).contains("by-hand");
     assertThat(read("{'label':'deploy'," + member + "}").label()).contains("deploy");
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
 
     readAuditAction("{" + member + "}");
-    assertThat(problems.found()).hasSize(1);
+    assertThat(problems.all()).hasSize(1);
   }
 
   @Test
   void scheduleWithACommentStaysScheduled() {
     assertThat(read("{'source':'aws.events','time':'2026-11-23T02:00:00Z','Comment':'a'}").label())
         .isEmpty();
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @ParameterizedTest
@@ -178,7 +178,7 @@ final class EventReaderTest {
   })
   void labelIsNormalised(String given, String stored) {
     assertThat(read("{'label':'" + given + "'}").label()).contains(stored);
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
@@ -190,9 +190,9 @@ final class EventReaderTest {
       random
           .ints(random.nextInt(70), 0, alphabet.length())
           .forEach(i -> label.append(alphabet.charAt(i)));
-      int rejected = problems.found().size();
+      int rejected = problems.all().size();
       BackupRequest request = read("{'label':'" + label + "'}");
-      if (problems.found().size() == rejected) {
+      if (problems.all().size() == rejected) {
         assertThat(request.label().orElseThrow()).matches(StorageSettings::isValidLabel);
       }
     }

@@ -16,10 +16,10 @@ final class BucketSettingsTest {
 
   @Test
   void newBucketHasNoSettings() throws Exception {
-    assertThat(bucket.configuration().versioned()).isFalse();
-    assertThat(bucket.configuration().publicAccessBlocked()).isFalse();
-    assertThat(bucket.configuration().lifecycle()).isEmpty();
-    assertThat(bucket.configuration().policy()).isEmpty();
+    assertThat(bucket.configuration().isVersioned()).isFalse();
+    assertThat(bucket.configuration().isPublicAccessBlocked()).isFalse();
+    assertThat(bucket.configuration().readLifecycle()).isEmpty();
+    assertThat(bucket.configuration().readPolicy()).isEmpty();
   }
 
   @Test
@@ -27,15 +27,15 @@ final class BucketSettingsTest {
     fake.configured("versioning", FakeBucket.VERSIONING)
         .configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS)
         .configured("policy", "{\"Version\": \"2012-10-17\"}");
-    assertThat(bucket.configuration().versioned()).isTrue();
-    assertThat(bucket.configuration().publicAccessBlocked()).isTrue();
-    assertThat(bucket.configuration().policy()).contains("{\"Version\": \"2012-10-17\"}");
+    assertThat(bucket.configuration().isVersioned()).isTrue();
+    assertThat(bucket.configuration().isPublicAccessBlocked()).isTrue();
+    assertThat(bucket.configuration().readPolicy()).contains("{\"Version\": \"2012-10-17\"}");
   }
 
   @Test
   void publicAccessIsOpenIfOneKindIsAllowed() throws Exception {
     fake.configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS.replaceFirst("true", "false"));
-    assertThat(bucket.configuration().publicAccessBlocked()).isFalse();
+    assertThat(bucket.configuration().isPublicAccessBlocked()).isFalse();
   }
 
   @Test
@@ -52,7 +52,7 @@ final class BucketSettingsTest {
         <Rule><ID>size</ID><Status>Enabled</Status><Filter><ObjectSizeGreaterThan>5</ObjectSizeGreaterThan></Filter><Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule>
         </LifecycleConfiguration>\
         """);
-    List<LifecycleRule> rules = bucket.configuration().lifecycle();
+    List<LifecycleRule> rules = bucket.configuration().readLifecycle();
     assertThat(rules)
         .containsExactly(
             new LifecycleRule(
@@ -120,15 +120,16 @@ final class BucketSettingsTest {
   @Test
   void deniedSettingNamesThePermission() throws Exception {
     fake.refusing(1, "GET .*policy.*", 403, "AccessDenied");
-    assertThatThrownBy(() -> bucket.configuration().policy())
+    assertThatThrownBy(() -> bucket.configuration().readPolicy())
         .hasMessageContaining(
             "Allow s3:GetBucketPolicy on arn:aws:s3:::backups in the IAM role's policy");
-    assertThat(bucket.configuration().versioned()).isFalse();
+    assertThat(bucket.configuration().isVersioned()).isFalse();
   }
 
   @Test
   void missingBucketIsAnError() {
     fake.refusing(1, "GET .*policy.*", 404, "NoSuchBucket");
-    assertThatThrownBy(() -> bucket.configuration().policy()).isInstanceOf(BucketException.class);
+    assertThatThrownBy(() -> bucket.configuration().readPolicy())
+        .isInstanceOf(BucketException.class);
   }
 }

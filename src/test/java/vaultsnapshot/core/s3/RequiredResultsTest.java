@@ -27,9 +27,9 @@ final class RequiredResultsTest {
         lacking("ETag", bucket -> bucket.put(KEY, "{}")),
         lacking("ETag", bucket -> bucket.head(KEY)),
         lacking("upload ID", bucket -> bucket.uploads().create(KEY, Map.of())),
-        lacking("TagSet", bucket -> bucket.tags(KEY)),
+        lacking("TagSet", bucket -> bucket.readTags(KEY)),
         lacking("listing", Bucket::list),
-        lacking("listing", bucket -> bucket.deleted().list()));
+        lacking("listing", bucket -> bucket.deletedVersions().list()));
   }
 
   private static Arguments lacking(String result, ThrowingConsumer<Bucket> operation) {
@@ -58,7 +58,7 @@ final class RequiredResultsTest {
                 200,
                 "<ListBucketResult><Contents><Key>prod/a</Key></Contents></ListBucketResult>"));
 
-    assertThat(bucket.tags(KEY)).isEmpty();
+    assertThat(bucket.readTags(KEY)).isEmpty();
     assertThat(bucket.list()).isEmpty();
     assertThat(bucket.list()).as("a store that omits the bucket's name").hasSize(1);
   }

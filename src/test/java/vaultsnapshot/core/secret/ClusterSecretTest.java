@@ -13,14 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.LocalCa;
 
 final class ClusterSecretTest {
   private static final LocalCa CA = new LocalCa();
 
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @Test
   void loginMethodIsInferredFromKeys() {
@@ -65,7 +65,7 @@ final class ClusterSecretTest {
                 + "'allowed_hosts':'vault-1.example.com, *.vault.example.com','ca_cert':'"
                 + CA.pem().replace("\n", "\\\\n")
                 + "'}");
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     assertThat(secret.caCertificates()).hasSize(1);
     assertThat(secret.tlsServerName()).contains("vault.example.com");
     assertThat(secret.allowedHosts()).hasSize(2);
@@ -94,7 +94,7 @@ final class ClusterSecretTest {
         read(
             "{'jwt':'1','client_cert':'%s','client_key':'%s'}"
                 .formatted(client.certificatePem(), client.privateKeyPkcs8Pem()));
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     assertThat(secret.login()).isInstanceOf(Login.Jwt.class);
     assertThat(secret.clientCertificate().orElseThrow().chain())
         .containsExactly(client.certificate());
@@ -107,7 +107,7 @@ final class ClusterSecretTest {
         read(
             "{'token':'1','allowed_hosts':['a.example.com','b.example.com'],'ca_cert':['%s','%s']}"
                 .formatted(pem, pem));
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     assertThat(secret.allowedHosts()).hasSize(2);
     assertThat(secret.caCertificates()).hasSize(2);
   }
@@ -119,9 +119,9 @@ final class ClusterSecretTest {
       ClusterSecret secret = read("{%s,'%s':'Ask the platform team'}".formatted(login, key));
       assertThat(secret.warning().orElseThrow()).contains(key);
     }
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     read("{'method':'cert','%s':'Ask the platform team'}".formatted(key));
-    assertThat(problems.found()).allMatch(problem -> problem.startsWith("client_"));
+    assertThat(problems.all()).allMatch(problem -> problem.startsWith("client_"));
   }
 
   @Test
@@ -130,7 +130,7 @@ final class ClusterSecretTest {
         IntStream.range(0, 5_000)
             .mapToObj("'key%d':'x'"::formatted)
             .collect(Collectors.joining(",", "{'role_id':'r',", "}")));
-    assertThat(problems.found())
+    assertThat(problems.all())
         .singleElement()
         .asString()
         .contains("and 4990 more")
@@ -161,7 +161,7 @@ final class ClusterSecretTest {
       })
   void problemShowsTheKeyButNoValue(String json, String problem) {
     read(json);
-    assertThat(problems.found())
+    assertThat(problems.all())
         .anySatisfy(found -> assertThat(found).startsWith(problem))
         .noneSatisfy(found -> assertThat(found).contains("canary"));
   }
@@ -185,7 +185,7 @@ final class ClusterSecretTest {
 
       read("{" + "\n".repeat(breaks) + valid + end);
 
-      String problem = problems.found().getLast();
+      String problem = problems.all().getLast();
       assertThat(problem)
           .contains("near line " + (breaks + 1) + ", column ")
           .doesNotContain("canary");
@@ -197,7 +197,7 @@ final class ClusterSecretTest {
   @Test
   void allProblemsAreReportedTogether() {
     read("{'method':'cert','ca_cert':'x','jwt':'x'}");
-    assertThat(problems.found())
+    assertThat(problems.all())
         .extracting(problem -> problem.replaceFirst(" .*", ""))
         .containsExactlyInAnyOrderElementsOf(
             List.of("client_cert", "client_key", "ca_cert", "jwt"));
@@ -223,7 +223,7 @@ final class ClusterSecretTest {
           .containsExactly("(hidden)");
     }
     assertThat(SecretKeyNames.similarTo("xxx_server_name")).isEmpty();
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @ParameterizedTest
@@ -239,12 +239,12 @@ final class ClusterSecretTest {
       })
   void extraKeysAreTolerated(String json) {
     read(json);
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   private Login login(String json) {
     Login login = read(json).login();
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     return login;
   }
 

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class PemTest {
-  private final Problems problems = new Problems();
+  private final InputProblems problems = new InputProblems();
 
   @Test
   void keysInPkcs8AreRead() {
@@ -29,7 +29,7 @@ final class PemTest {
       Secret oneLine = new Secret(held.privateKeyPkcs8Pem().replace('\n', ' '));
       assertThat(Pem.privateKey("key", oneLine, problems)).contains(held.keyPair().getPrivate());
     }
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
@@ -47,14 +47,14 @@ final class PemTest {
             base64)) {
       assertThat(Pem.certificates("ca_cert", form, problems)).isNotEmpty();
     }
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
   void damagedCertificateBeforeAWholeOneIsRefused() {
     String pem = new HeldCertificate.Builder().build().certificatePem();
     assertThat(Pem.certificates("ca_cert", pem.substring(0, 300) + "\n" + pem, problems)).isEmpty();
-    assertThat(problems.found()).singleElement().asString().contains("damaged certificate");
+    assertThat(problems.all()).singleElement().asString().contains("damaged certificate");
   }
 
   @Test
@@ -65,9 +65,9 @@ final class PemTest {
 
     assertThat(bundle.certificates()).containsExactly(SharedCertificates.CA.certificate());
     assertThat(bundle.skipped()).singleElement().asString().startsWith("certificate 1 of 2");
-    assertThat(problems.found()).isEmpty();
+    assertThat(problems.all()).isEmpty();
     assertThat(Pem.certificates("client_cert", pem, problems)).isEmpty();
-    assertThat(problems.found()).hasSize(1);
+    assertThat(problems.all()).hasSize(1);
   }
 
   @Test
@@ -91,10 +91,10 @@ final class PemTest {
           Arrays.copyOf(
               whole, random.nextBoolean() ? whole.length : 1 + random.nextInt(whole.length));
       damaged[random.nextInt(Math.min(damaged.length, sec1.length))] = (byte) random.nextInt();
-      Problems found = new Problems();
+      InputProblems found = new InputProblems();
 
       assertThat(Pem.privateKey("key", pemOf(damaged), found).isPresent())
-          .isEqualTo(found.found().isEmpty());
+          .isEqualTo(found.all().isEmpty());
     }
   }
 
@@ -118,7 +118,7 @@ final class PemTest {
   void problemWithKeyShowsHowToConvertIt(String pem) {
     assertThat(Pem.privateKey("client_key", new Secret(pem), problems)).isEmpty();
 
-    assertThat(problems.found())
+    assertThat(problems.all())
         .singleElement()
         .asString()
         .startsWith("client_key ")
@@ -139,6 +139,6 @@ final class PemTest {
   void unreadableCertificateIsRefused(String pem) {
     assertThat(Pem.certificates("VAULT_CACERT", pem, problems)).isEmpty();
 
-    assertThat(problems.found()).singleElement().asString().startsWith("VAULT_CACERT contains");
+    assertThat(problems.all()).singleElement().asString().startsWith("VAULT_CACERT contains");
   }
 }

@@ -3,7 +3,7 @@ package vaultsnapshot.core.secret;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.support.fuzz.FuzzTarget;
 import vaultsnapshot.support.fuzz.KnownSecret;
@@ -39,14 +39,14 @@ public final class SecretFuzz {
     if (KnownSecret.isSpelledIn(input)) {
       return;
     }
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     ClusterSecret secret =
         ClusterSecret.read(TextDecoder.repair(KnownSecret.text(input)), key -> key, problems);
-    if (problems.found().isEmpty()) {
+    if (problems.all().isEmpty()) {
       check(secret.login());
     }
     secret.warning().ifPresent(warning -> KnownSecret.requireNotIn(warning, "a warning"));
-    for (String problem : problems.found()) {
+    for (String problem : problems.all()) {
       KnownSecret.requireNotIn(problem, "a problem");
       Property.holds(problem.length() < MAX_PROBLEM_LENGTH, "a problem is short: " + problem);
     }

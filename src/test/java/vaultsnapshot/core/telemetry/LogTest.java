@@ -39,7 +39,7 @@ final class LogTest {
   @Test
   void peopleGetOnlyProblemsAsSentences() {
     Log plain =
-        Log.toPeople(new PrintStream(writes, false, StandardCharsets.UTF_8), log.clock())
+        Log.toTerminal(new PrintStream(writes, false, StandardCharsets.UTF_8), log.clock())
             .with(field("cluster", "prod"));
     plain.info("Stage completed");
     plain.warn("The token stays valid.", field("reason", "denied"));

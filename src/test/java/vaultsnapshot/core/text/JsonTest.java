@@ -34,22 +34,22 @@ final class JsonTest {
         "{\"a\":[1}"
       })
   void invalidJsonIsRefused(String text) {
-    assertThat(Json.object(text)).isEmpty();
+    assertThat(Json.parseObject(text)).isEmpty();
   }
 
   @Test
   void allTypesOfValuesAreRead() {
     String text = "{\"a\":[1,\"two\",null,{\"b\":[]}],\"c\":{\"d\":true}}";
-    assertThat(Json.object(text).orElseThrow()).hasToString(text);
+    assertThat(Json.parseObject(text).orElseThrow()).hasToString(text);
   }
 
   @Test
   void nestingIsReadUpToTheLimit() {
-    assertThat(Json.object(nested(Json.MAX_DEPTH)).orElseThrow())
+    assertThat(Json.parseObject(nested(Json.MAX_DEPTH)).orElseThrow())
         .hasToString(nested(Json.MAX_DEPTH))
-        .isEqualTo(Json.object(nested(Json.MAX_DEPTH)).orElseThrow());
-    assertThat(Json.object(nested(Json.MAX_DEPTH + 1))).isEmpty();
-    assertThat(Json.object("{\"a\":".repeat(100_000))).isEmpty();
+        .isEqualTo(Json.parseObject(nested(Json.MAX_DEPTH)).orElseThrow());
+    assertThat(Json.parseObject(nested(Json.MAX_DEPTH + 1))).isEmpty();
+    assertThat(Json.parseObject("{\"a\":".repeat(100_000))).isEmpty();
   }
 
   private static String nested(int depth) {
@@ -59,7 +59,7 @@ final class JsonTest {
   @Test
   void valueOfAnotherTypeIsReadAsMissing() {
     JsonObject object =
-        Json.object(
+        Json.parseObject(
                 "{\"text\":\"a\",\"number\":5,\"half\":2.5,\"huge\":1e30,\"yes\":true,\"nothing\":null,\"inner\":{}}")
             .orElseThrow();
 
@@ -81,7 +81,12 @@ final class JsonTest {
     String secret = "{\"none\":null,\"long\":1234567890123456789012}";
     JsonObject built =
         Json.of(
-            "data", Json.object(secret), "absent", Optional.empty(), "list", List.of("a", 1, true));
+            "data",
+            Json.parseObject(secret),
+            "absent",
+            Optional.empty(),
+            "list",
+            List.of("a", 1, true));
     assertThat(built).hasToString("{\"data\":" + secret + ",\"list\":[\"a\",1,true]}");
   }
 

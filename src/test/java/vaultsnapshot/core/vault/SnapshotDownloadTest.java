@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -66,11 +66,11 @@ final class SnapshotDownloadTest {
   void allRequestsOfOneRunShareConnection() throws IOException, InterruptedException {
     node.answer(SNAPSHOT, archive());
     ActiveNode found = client.findActiveNode();
-    client.client().refreshRaftIndex(found);
+    client.client().requireStillActive(found);
     try (SnapshotDownload download = client.download(found, TOKEN)) {
       assertThat(download.readAllBytes()).isNotEmpty();
     }
-    client.client().refreshRaftIndex(found);
+    client.client().requireStillActive(found);
     assertThat(node.requests()).hasSize(6);
     assertThat(node.requests().stream().map(RecordedRequest::getConnectionIndex).distinct())
         .hasSize(1);
@@ -159,13 +159,16 @@ final class SnapshotDownloadTest {
     for (int i = 0; i < 8; i++) {
       Instant soon = Instant.now().plusMillis(100);
       assertThatThrownBy(
-              () -> client.session(activeNode(node.address()), TOKEN).until(soon).download())
+              () -> client.session(activeNode(node.address()), TOKEN).withDeadline(soon).download())
           .is(TEMPORARY)
           .hasMessageContaining("run timed out");
     }
     node.answer(SNAPSHOT, archive());
     try (var download =
-        client.session(activeNode(node.address()), TOKEN).until(inFiveSeconds()).download()) {
+        client
+            .session(activeNode(node.address()), TOKEN)
+            .withDeadline(inFiveSeconds())
+            .download()) {
       assertThat(download.nodeAddress()).isEqualTo(node.address());
     }
   }
@@ -213,7 +216,7 @@ final class SnapshotDownloadTest {
     node.answer(FakeVault.REVOKE, RecordedResponses.answer("revoke-self"));
     try (var _ = download()) {
       assertThat(client.revoke(activeNode(node.address()), TOKEN))
-          .isEqualTo(new RevocationResult.Revoked());
+          .isEqualTo(new SessionEndResult.Revoked());
     }
   }
 

@@ -14,7 +14,7 @@ import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -54,7 +54,7 @@ final class VaultTokenTest {
   void serviceTokenIsRevoked() throws IOException, InterruptedException {
     node.answer(REVOKE, RecordedResponses.answer("revoke-self"));
     assertThat(client.revoke(activeNode(node.address()), SERVICE))
-        .isEqualTo(new RevocationResult.Revoked());
+        .isEqualTo(new SessionEndResult.Revoked());
     RecordedRequest request = node.requests(REVOKE).getFirst();
     assertThat(request.getMethod()).isEqualTo("POST");
     assertThat(request.getHeaders().get("X-Vault-Token")).isEqualTo("hvs.a-token");
@@ -63,7 +63,7 @@ final class VaultTokenTest {
   @Test
   void batchTokenIsNotRevoked() throws IOException, InterruptedException {
     assertThat(client.revoke(activeNode(node.address()), token(VaultToken.Kind.BATCH)))
-        .isInstanceOf(RevocationResult.NotNeeded.class);
+        .isInstanceOf(SessionEndResult.NotNeeded.class);
     assertThat(node.requests()).isEmpty();
   }
 
@@ -72,7 +72,7 @@ final class VaultTokenTest {
     node.answer(REVOKE, RecordedResponses.answer("no-token-snapshot"));
     assertThat(client.revoke(activeNode(node.address()), SERVICE))
         .isInstanceOfSatisfying(
-            RevocationResult.Failed.class,
+            SessionEndResult.Failed.class,
             failed ->
                 assertThat(failed.reason())
                     .contains("returned 403: 'permission denied")
@@ -81,7 +81,7 @@ final class VaultTokenTest {
   }
 
   private List<String> capabilities(VaultToken token) throws IOException, InterruptedException {
-    return client.session(activeNode(node.address()), token).capabilities(PATH);
+    return client.session(activeNode(node.address()), token).readCapabilities(PATH);
   }
 
   private static VaultToken token(VaultToken.Kind kind) {

@@ -22,6 +22,6 @@ final class WebPageTest {
 
   private boolean hasWebPage(String page) throws Exception {
     node.answer("/ui/", LoopbackServer.text(200, page));
-    return client.client().hasWebPage(node.address());
+    return client.client().hasWebUi(node.address());
   }
 }

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.audit.AuditReport.Problem;
+import vaultsnapshot.lambda.audit.AuditReport.AuditProblem;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.backup.StoredSnapshots;
 import vaultsnapshot.support.fakes.FakeBucket;
@@ -60,10 +60,10 @@ final class AuditTest {
         List.of(MONTHLY, WEEKLY, DAILY, HOURLY, "20261104T020000Z", "20261104T050000Z", NEWEST)) {
       snapshots.add(time(stamp));
     }
-    snapshots.supersede(time(MONTHLY), Tier.MONTHLY);
-    snapshots.supersede(time(WEEKLY), Tier.WEEKLY);
-    snapshots.supersede(time(DAILY), Tier.DAILY);
-    snapshots.supersede(time(HOURLY), Tier.HOURLY);
+    snapshots.supersede(time(MONTHLY), RetentionTier.MONTHLY);
+    snapshots.supersede(time(WEEKLY), RetentionTier.WEEKLY);
+    snapshots.supersede(time(DAILY), RetentionTier.DAILY);
+    snapshots.supersede(time(HOURLY), RetentionTier.HOURLY);
     bucket
         .configured("versioning", FakeBucket.VERSIONING)
         .configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS)
@@ -89,7 +89,8 @@ final class AuditTest {
     AuditReport report = audit(NOW.plus(Duration.ofDays(6)));
 
     Map<String, String> problems =
-        report.problems().stream().collect(Collectors.toMap(Problem::subject, Problem::message));
+        report.problems().stream()
+            .collect(Collectors.toMap(AuditProblem::subject, AuditProblem::message));
     assertThat(problems)
         .containsOnlyKeys(
             snapshot(MONTHLY),
@@ -137,7 +138,7 @@ final class AuditTest {
     bucket.delete(snapshot("20261102T020000Z"));
     assertThat(audit(NOW.plus(Duration.ofDays(6))).newProblems()).isEqualTo(9);
     String key = bucket.catalog().auditRecordKey(NOW.plus(Duration.ofDays(6)));
-    return Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
+    return Json.parseObject(new String(bucket.content(key), UTF_8)).orElseThrow();
   }
 
   /** Replaces the record of {@link #auditManyProblems}, and runs the next audit. */
@@ -163,7 +164,7 @@ final class AuditTest {
             .replace(FakeBucket.UPLOAD_START, time(MONTHLY).toString())
             .replaceFirst(
                 "Add the lifecycle rule \\w+ to the bucket, or run", "To delete them, run");
-    return Json.object(checksums.pattern().matcher(stored).replaceAll(checksums.group()))
+    return Json.parseObject(checksums.pattern().matcher(stored).replaceAll(checksums.group()))
         .orElseThrow();
   }
 
@@ -236,7 +237,7 @@ final class AuditTest {
 
     assertThat(audit(NOW).problems())
         .singleElement()
-        .extracting(Problem::message)
+        .extracting(AuditProblem::message)
         .asString()
         .contains("passed its checksums", receipt(MONTHLY))
         .doesNotContain("Don't restore");
@@ -249,7 +250,7 @@ final class AuditTest {
 
     assertThat(audit(NOW).problems())
         .singleElement()
-        .extracting(Problem::message)
+        .extracting(AuditProblem::message)
         .asString()
         .contains("Don't restore");
   }
@@ -264,7 +265,7 @@ final class AuditTest {
     assertThat(next.newProblems()).isZero();
     AuditReport withoutTime = audit(DEADLINE);
     assertThat(withoutTime.readBack()).isEmpty();
-    assertThat(withoutTime.problems()).extracting(Problem::subject).contains("verification");
+    assertThat(withoutTime.problems()).extracting(AuditProblem::subject).contains("verification");
     assertThat(withoutTime.problems())
         .filteredOn(problem -> problem.subject().equals(snapshot(MONTHLY)))
         .singleElement()
@@ -325,7 +326,7 @@ final class AuditTest {
 
   private void removePeriodsFromRecord(Instant auditTime) {
     String key = bucket.catalog().auditRecordKey(auditTime);
-    JsonObject record = Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
+    JsonObject record = Json.parseObject(new String(bucket.content(key), UTF_8)).orElseThrow();
     assertThat(record.remove("retention")).isNotNull();
     bucket.put(key, record.toString().getBytes(UTF_8), Map.of());
   }
@@ -455,7 +456,7 @@ final class AuditTest {
     List<String> keys = bucket.keys();
 
     assertThat(audit(NOW.plus(Duration.ofDays(7)).minusSeconds(1)).problems())
-        .extracting(Problem::message)
+        .extracting(AuditProblem::message)
         .satisfiesExactly(
             history -> assertThat(history).contains("saved no result", "result file is damaged"),
             other -> assertThat(other).contains("The snapshot is damaged"));
@@ -464,7 +465,7 @@ final class AuditTest {
     assertThat(audit(NOW.plus(Duration.ofDays(7))).problems().getFirst().message())
         .contains("has started a new history", "may go unreported");
     assertThat(audit(NOW.plus(Duration.ofDays(8))).problems())
-        .extracting(Problem::subject)
+        .extracting(AuditProblem::subject)
         .containsExactly(snapshot(NEWEST));
   }
 
@@ -504,7 +505,7 @@ final class AuditTest {
     for (int day : List.of(5, 8, 9)) {
       snapshots.add(NOW.plus(Duration.ofDays(day)));
     }
-    snapshots.supersede(time("20261104T050000Z"), Tier.HOURLY);
+    snapshots.supersede(time("20261104T050000Z"), RetentionTier.HOURLY);
     bucket.tag(snapshot(HOURLY), Map.of());
     assertThat(audit(NOW.plus(Duration.ofDays(9))).problems())
         .singleElement()
@@ -546,9 +547,9 @@ final class AuditTest {
   @Test
   void manualSnapshotsDontCountForTheAge() throws Exception {
     bucket.put("prod/20261104T110000Z-by-hand.snap", new byte[] {1}, Map.of());
-    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(4 * 3600);
+    assertThat(auditAt(() -> NOW).readAge().seconds()).isEqualTo(4 * 3600);
     bucket.keys().stream().filter(key -> !key.contains("by-hand")).forEach(bucket::remove);
-    assertThat(auditAt(() -> NOW).age().seconds()).as("no schedule").isEqualTo(3600);
+    assertThat(auditAt(() -> NOW).readAge().seconds()).as("no schedule").isEqualTo(3600);
   }
 
   @Test
@@ -673,7 +674,7 @@ final class AuditTest {
     bucket.withoutKey("prod/20261103T.*", "KMS.KMSInvalidStateException");
     assertThat(audit(NOW.plus(Duration.ofHours(1))).problems())
         .singleElement()
-        .extracting(Problem::message)
+        .extracting(AuditProblem::message)
         .asString()
         .contains(snapshot(HOURLY), "cancel-key-deletion");
 
@@ -684,7 +685,9 @@ final class AuditTest {
   @Test
   void retiredKeyOfTheNewestSnapshotIsReportedOnce() throws Exception {
     bucket.withoutKey("prod/" + NEWEST + ".*", "KMS.KMSInvalidStateException");
-    assertThat(audit().problems()).extracting(Problem::subject).containsExactly(snapshot(NEWEST));
+    assertThat(audit().problems())
+        .extracting(AuditProblem::subject)
+        .containsExactly(snapshot(NEWEST));
 
     snapshots.add(NOW.plus(Duration.ofHours(2)));
     assertThat(audit(NOW.plus(Duration.ofHours(3))).newProblems()).isZero();
@@ -706,7 +709,7 @@ final class AuditTest {
     audit(NOW);
     bucket.archive(snapshot(MONTHLY));
     String key = bucket.catalog().auditRecordKey(NOW);
-    JsonObject record = Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
+    JsonObject record = Json.parseObject(new String(bucket.content(key), UTF_8)).orElseThrow();
     Json.objects(record, "snapshots")
         .getLast()
         .addProperty(
@@ -774,7 +777,7 @@ final class AuditTest {
     for (int day : List.of(5, 8, 9)) {
       snapshots.add(NOW.plus(Duration.ofDays(day)));
     }
-    snapshots.supersede(time("20261104T050000Z"), Tier.HOURLY);
+    snapshots.supersede(time("20261104T050000Z"), RetentionTier.HOURLY);
     bucket.tag(snapshot(HOURLY), Map.of());
     bucket.tag(receipt(HOURLY), Map.of("retention", "kept"));
     assertThat(audit(NOW.plus(Duration.ofDays(9))).problems())
@@ -819,14 +822,14 @@ final class AuditTest {
   void ageIsThatOfTheData() throws Exception {
     String key = snapshot(NEWEST);
     bucket.put(key, bucket.content(key), Map.of("taken-at", "2026-11-04T11:00:00Z"));
-    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(3600);
+    assertThat(auditAt(() -> NOW).readAge().seconds()).isEqualTo(3600);
   }
 
   @Test
   void emptyBucketIsReportedAndFiresTheAgeAlarm() throws Exception {
-    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(4 * 3600);
+    assertThat(auditAt(() -> NOW).readAge().seconds()).isEqualTo(4 * 3600);
     bucket.keys().forEach(bucket::remove);
-    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(Duration.ofDays(3650).toSeconds());
+    assertThat(auditAt(() -> NOW).readAge().seconds()).isEqualTo(Duration.ofDays(3650).toSeconds());
     assertThat(audit().problems())
         .singleElement()
         .satisfies(problem -> assertThat(problem.message()).contains("contains no snapshot"));
@@ -876,7 +879,7 @@ final class AuditTest {
   private List<String> copyProblems(Instant now) throws Exception {
     return audit(now).problems().stream()
         .filter(problem -> problem.subject().equals("replica"))
-        .map(Problem::message)
+        .map(AuditProblem::message)
         .toList();
   }
 
@@ -898,7 +901,7 @@ final class AuditTest {
 
   private Audit auditAt(InstantSource clock) {
     return new Audit(
-        new SnapshotCatalog(bucket.bucket(settings)).until(DEADLINE),
+        new SnapshotCatalog(bucket.bucket(settings)).withDeadline(DEADLINE),
         replica,
         Log.to(new PrintStream(log, true, UTF_8), () -> NOW),
         clock);

@@ -27,11 +27,11 @@ public final class DailyAudit {
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
     ProblemList problems = new ProblemList(log);
     previous.ifPresent(problems::markAsKnown);
-    SnapshotListing folder = catalog.listFolder();
+    SnapshotListing listing = catalog.readListing();
     RetentionCheck check =
         new RetentionCheck(
             catalog,
-            folder,
+            listing,
             catalog.bucket().settings().retentionDays().orElseThrow(),
             previous,
             now,
@@ -40,9 +40,9 @@ public final class DailyAudit {
     check.checkNewest();
     check.checkDecrease();
     List<AuditRecord.AuditedSnapshot> snapshots =
-        new TagCheck(catalog, folder, now, problems, log)
-            .run(Audit.candidates(folder.snapshots(), previous)).stream()
-                .map(ReadBack.Candidate::audited)
+        new TagCheck(catalog, listing, now, problems, log)
+            .run(Audit.candidates(listing.snapshots(), previous)).stream()
+                .map(ReadBack.TrackedSnapshot::audited)
                 .toList();
     previous =
         Optional.of(

@@ -38,7 +38,7 @@ final class OtherToolsObjectsTest {
       Instant now = Instant.parse("2026-11-22T05:00:00Z");
       AuditReport report =
           new Audit(
-                  bucket.catalog().until(Instant.parse("2100-01-01T00:00:00Z")),
+                  bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z")),
                   Optional.empty(),
                   Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now),
                   () -> now)

@@ -79,7 +79,7 @@ final class RequestCountTest {
 
   private static void audit(FakeBucket bucket, Instant now) throws Exception {
     new Audit(
-            bucket.catalog().until(Instant.now().plusSeconds(600)),
+            bucket.catalog().withDeadline(Instant.now().plusSeconds(600)),
             Optional.empty(),
             Log.to(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), () -> now),
             () -> now)

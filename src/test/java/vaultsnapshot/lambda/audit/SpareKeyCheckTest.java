@@ -91,11 +91,11 @@ final class SpareKeyCheckTest {
   private List<String> audit() throws Exception {
     Instant now = START.plus(Duration.ofDays(day++));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
-    SnapshotCatalog catalog = bucket.catalog().until(Instant.parse("2100-01-01T00:00:00Z"));
+    SnapshotCatalog catalog = bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z"));
     return new Audit(catalog, Optional.empty(), log, () -> now)
         .run().problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
-            .map(AuditReport.Problem::message)
+            .map(AuditReport.AuditProblem::message)
             .toList();
   }
 }

@@ -106,11 +106,11 @@ final class UnknownContentAuditTest {
 
   private AuditReport audit() throws Exception {
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
-    SnapshotCatalog catalog = bucket.catalog().until(Instant.parse("2100-01-01T00:00:00Z"));
+    SnapshotCatalog catalog = bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z"));
     return new Audit(catalog, Optional.empty(), log, () -> now).run();
   }
 
   private static List<String> problems(AuditReport report) {
-    return report.problems().stream().map(AuditReport.Problem::message).toList();
+    return report.problems().stream().map(AuditReport.AuditProblem::message).toList();
   }
 }

@@ -214,7 +214,7 @@ final class BucketCheckTest {
   void deletionMustBeDeniedToEveryoneButNamedExceptions(String condition, SetupReport.Result result)
       throws Exception {
     expectAdministrators();
-    JsonObject document = Json.object(policy).orElseThrow();
+    JsonObject document = Json.parseObject(policy).orElseThrow();
     for (JsonObject statement : Json.objects(document, "Statement")) {
       if (statement.get("Sid").getAsString().equals("OnlyAdministratorsDelete")) {
         statement.add("Condition", JsonParser.parseString(condition.replace("ADMIN", ADMIN)));
@@ -313,7 +313,7 @@ final class BucketCheckTest {
     String snapshot = "s3:::backups/prod/20261122T020000Z.snap";
     expectAdministrators();
     for (int run = 0; run < 300; run++) {
-      JsonObject document = Json.object(policy).orElseThrow();
+      JsonObject document = Json.parseObject(policy).orElseThrow();
       for (JsonObject statement : Json.objects(document, "Statement")) {
         statement
             .getAsJsonObject("Condition")

@@ -56,10 +56,10 @@ import vaultsnapshot.core.backup.ProgressListener;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SpareKey;
-import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Settings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.secret.SecretStore;
@@ -141,7 +141,8 @@ final class AwsSweepIT {
       AtomicInteger applied = fault.install(proxy);
       try {
         backUp(cluster, bucket);
-        JsonObject receipt = Json.object(new String(bucket.content(receiptOf(NEW)), UTF_8)).get();
+        JsonObject receipt =
+            Json.parseObject(new String(bucket.content(receiptOf(NEW)), UTF_8)).get();
         assertThat(Json.text(receipt, "sha256"))
             .hasValue(ByteString.of(bucket.content(NEW)).sha256().hex());
       } catch (BackupException failure) {
@@ -159,7 +160,7 @@ final class AwsSweepIT {
       for (String time : List.of("0306T00", "0307T00", "0308T00", "0309T00")) {
         bucket.addSnapshot(key(time), clusterId, 1_000_000);
       }
-      new RetentionTagger(bucket.catalog(direct)).tagDue();
+      new RetentionTagger(bucket.catalog(direct)).tagExpired();
       List<String> mayExpire = new ArrayList<>(DUE);
       mayExpire.add(DELETED);
       assertThat(bucket.expiring()).contains(DELETED).isSubsetOf(mayExpire);
@@ -237,7 +238,7 @@ final class AwsSweepIT {
     for (BadResponse response : List.of(EMPTY_200, EMPTY_200_AFTER_WRITE)) {
       try (SweepBucket bucket = new SweepBucket()) {
         AtomicInteger left = proxy.fault(1, _ -> true, sent -> response.answer(proxy, sent));
-        SpareKeyFolder folder = new SpareKeyFolder(bucket.catalog(throughProxy).bucket());
+        SpareKeyStore folder = new SpareKeyStore(bucket.catalog(throughProxy).bucket());
 
         String key = folder.add(SpareKey.fromJson("file", json));
 
@@ -302,7 +303,7 @@ final class AwsSweepIT {
             "prod");
     RunDependencies dependencies =
         new RunDependencies(
-            Settings.read(new Environment(variables, new Problems())),
+            Settings.read(new Environment(variables, new InputProblems())),
             new SecretStore(secrets, secretId),
             bucket.catalog(throughProxy),
             buffers,

@@ -29,7 +29,7 @@ import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Settings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.secret.SecretSource;
@@ -227,7 +227,7 @@ public final class BackupFixture implements AutoCloseable {
   }
 
   private RunDependencies dependencies(SecretSource source) throws IOException {
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     Settings read = Settings.read(new Environment(variables, problems));
     problems.throwIfAny("settings");
     InstantSource clock = InstantSource.system();

@@ -35,7 +35,7 @@ public final class Events {
   /** Reads a file. */
   public static JsonObject file(String name) {
     return Unchecked.get(() ->
-        Json.object(Files.readString(FOLDER.resolve(name)))
+        Json.parseObject(Files.readString(FOLDER.resolve(name)))
             .orElseThrow(() -> new AssertionError(name + " is not a JSON object")));
   }
 

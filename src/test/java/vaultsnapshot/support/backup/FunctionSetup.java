@@ -132,7 +132,7 @@ public final class FunctionSetup {
   }
 
   public void putSecret(String value) {
-    Optional<JsonObject> json = Json.object(value);
+    Optional<JsonObject> json = Json.parseObject(value);
     json.flatMap(object -> Json.text(object, "address"))
         .ifPresent(address -> vault.switchTo(URI.create(address)));
     json.ifPresent(object -> object.remove("address"));
@@ -178,7 +178,7 @@ public final class FunctionSetup {
   }
 
   public JsonObject receipt(String key) {
-    return Json.object(text(key)).orElseThrow(() -> new AssertionError(key + " is not JSON"));
+    return Json.parseObject(text(key)).orElseThrow(() -> new AssertionError(key + " is not JSON"));
   }
 
   public byte[] bytes(String key) {

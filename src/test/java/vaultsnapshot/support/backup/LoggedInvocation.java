@@ -35,7 +35,7 @@ public record LoggedInvocation(Optional<JsonObject> receipt, List<String> proble
             .toList();
     return switch (result) {
       case InvocationResult.Success success ->
-          new LoggedInvocation(Json.object(success.body()), warnings);
+          new LoggedInvocation(Json.parseObject(success.body()), warnings);
       case InvocationResult.Failure failure ->
           new LoggedInvocation(
               Optional.empty(),
@@ -49,7 +49,7 @@ public record LoggedInvocation(Optional<JsonObject> receipt, List<String> proble
 
   private static Stream<JsonObject> lines(RunningFunction function, String id) {
     return function.process().output().stream()
-        .flatMap(line -> Json.object(line.text()).stream())
+        .flatMap(line -> Json.parseObject(line.text()).stream())
         .filter(line -> Json.text(line, "requestId").equals(Optional.of(id)));
   }
 

@@ -70,7 +70,7 @@ public final class RunningFunction implements AutoCloseable {
 
   private List<JsonObject> documents() {
     return process.output().stream()
-        .flatMap(line -> Json.object(line.text()).stream())
+        .flatMap(line -> Json.parseObject(line.text()).stream())
         .filter(line -> line.has("_aws"))
         .toList();
   }
@@ -81,6 +81,6 @@ public final class RunningFunction implements AutoCloseable {
   }
 
   private static JsonObject json(String body) {
-    return Json.object(body).orElseThrow(() -> new AssertionError("not JSON: " + body));
+    return Json.parseObject(body).orElseThrow(() -> new AssertionError("not JSON: " + body));
   }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import okio.ByteString;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
@@ -56,10 +56,10 @@ public final class StoredSnapshots {
   }
 
   /** Adds the tag that a later backup sets. */
-  public void supersede(Instant scheduledAt, Tier tier) {
+  public void supersede(Instant scheduledAt, RetentionTier tier) {
     SnapshotName name = name(scheduledAt);
-    bucket.tag(name.key(), Map.of(Tier.TAG, tier.tagValue()));
-    bucket.tag(name.receiptKey(), Map.of(Tier.TAG, tier.tagValue()));
+    bucket.tag(name.key(), Map.of(RetentionTier.TAG, tier.tagValue()));
+    bucket.tag(name.receiptKey(), Map.of(RetentionTier.TAG, tier.tagValue()));
   }
 
   private static SnapshotName name(Instant scheduledAt) {
@@ -80,7 +80,7 @@ public final class StoredSnapshots {
     receipt.addProperty("sha256", archive.sha256().hex());
     receipt.addProperty("crc32c", content.crc32c());
     receipt.addProperty("raftIndex", content.meta().index());
-    receipt.addProperty("entries", content.entries());
+    receipt.addProperty("entries", content.entryCount());
     return receipt.toString();
   }
 }

@@ -38,7 +38,7 @@ public final class IdToken {
   }
 
   private static JsonObject decode(String part) {
-    return Json.object(new String(Base64.getUrlDecoder().decode(part), UTF_8)).orElseThrow();
+    return Json.parseObject(new String(Base64.getUrlDecoder().decode(part), UTF_8)).orElseThrow();
   }
 
   private static BigInteger number(JsonObject key, String name) {

@@ -14,17 +14,17 @@ import okhttp3.tls.HeldCertificate;
 import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
+import vaultsnapshot.core.config.IgnoredSettings;
 import vaultsnapshot.core.config.ProxySettings;
-import vaultsnapshot.core.config.UnusedSettings;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.TlsSockets;
-import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.SessionEndResult;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
@@ -50,7 +50,7 @@ public final class TestVaultClient implements AutoCloseable {
         addresses,
         ProxySettings.NONE,
         cas,
-        UnusedSettings.NONE,
+        IgnoredSettings.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),
@@ -64,7 +64,7 @@ public final class TestVaultClient implements AutoCloseable {
         List.of(addresses),
         ProxySettings.NONE,
         List.of(SharedCertificates.CA.certificate()),
-        UnusedSettings.NONE,
+        IgnoredSettings.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),
@@ -79,7 +79,7 @@ public final class TestVaultClient implements AutoCloseable {
 
   public static VaultSettings withAllowedHost(String pattern, VaultSettings settings) {
     List<HostPattern> allowed =
-        HostPattern.read("VAULT_ALLOWED_HOSTS", pattern, new Problems()).stream().toList();
+        HostPattern.read("VAULT_ALLOWED_HOSTS", pattern, new InputProblems()).stream().toList();
     return copy(settings, Optional.empty(), allowed, Optional.empty());
   }
 
@@ -107,7 +107,7 @@ public final class TestVaultClient implements AutoCloseable {
         settings.addresses(),
         settings.proxy(),
         settings.caCertificates(),
-        settings.unused(),
+        settings.ignoredSettings(),
         tlsServerName,
         allowedHosts,
         clientCertificate,
@@ -141,7 +141,7 @@ public final class TestVaultClient implements AutoCloseable {
     return session(node, token).download();
   }
 
-  public RevocationResult revoke(ActiveNode node, VaultToken token) throws InterruptedException {
+  public SessionEndResult revoke(ActiveNode node, VaultToken token) throws InterruptedException {
     return session(node, token).end();
   }
 

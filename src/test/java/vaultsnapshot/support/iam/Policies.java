@@ -43,7 +43,7 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
 
   /** Returns the policies of a user who has this policy document. */
   public static Policies ofDocument(String json) {
-    JsonObject policy = Json.of("PolicyDocument", Json.object(json).orElseThrow());
+    JsonObject policy = Json.of("PolicyDocument", Json.parseObject(json).orElseThrow());
     return new Policies(statements(policy).toList(), List.of());
   }
 

@@ -47,7 +47,7 @@ record RequiredPermissions(String region, String key) {
       }
       case "logs" -> {
         String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
-        String group = Json.object(body).orElseThrow().get("logGroupName").getAsString();
+        String group = Json.parseObject(body).orElseThrow().get("logGroupName").getAsString();
         String arn =
             "arn:aws:logs:%s:123456789012:log-group:%s:log-stream:".formatted(region, group);
         yield List.of(AccessRequest.of(target.replace("Logs_20140328.", "logs:"), arn));
@@ -86,7 +86,7 @@ record RequiredPermissions(String region, String key) {
 
   private AccessRequest ofSqs(RecordedRequest request, String body) {
     String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
-    String url = Json.object(body).orElseThrow().get("QueueUrl").getAsString();
+    String url = Json.parseObject(body).orElseThrow().get("QueueUrl").getAsString();
     String arn = "arn:aws:sqs:%s:123456789012:%s".formatted(region, url.replaceFirst(".*/", ""));
     return AccessRequest.of(target.replace("AmazonSQS.", "sqs:"), arn);
   }
@@ -103,7 +103,7 @@ record RequiredPermissions(String region, String key) {
 
   private List<AccessRequest> ofSecretsManager(RecordedRequest request, String body) {
     String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
-    String id = Json.object(body).orElseThrow().get("SecretId").getAsString();
+    String id = Json.parseObject(body).orElseThrow().get("SecretId").getAsString();
     String secret =
         id.startsWith("arn:")
             ? id

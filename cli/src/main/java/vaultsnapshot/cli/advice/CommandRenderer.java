@@ -25,11 +25,11 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * @param namespace the user's {@code VAULT_NAMESPACE}, to which paths in commands are relative
  * @param addresses the address variables that the user set, {@code VAULT_ADDR} or {@code BAO_ADDR},
  *     with their values
- * @param namesTarget whether even a command that asks before it writes names its cluster and
+ * @param alwaysNamesCluster whether even a command that asks before it writes names its cluster and
  *     namespace
  * @param sharedOptions the options, such as {@code --cluster} and {@code --profile}, that a
  *     suggested command needs to find the same S3 bucket
- * @param history the running command's {@code --history} with a leading space, or empty
+ * @param historyOption the running command's {@code --history} with a leading space, or empty
  * @param parallelism the running command's {@code --parallelism}, which is passed on because the
  *     user may have lowered it to stay within a rate limit quota
  */
@@ -37,9 +37,9 @@ public record CommandRenderer(
     String program,
     String namespace,
     Map<String, String> addresses,
-    boolean namesTarget,
+    boolean alwaysNamesCluster,
     String sharedOptions,
-    String history,
+    String historyOption,
     int parallelism,
     Optional<Path> spareKey) {
   private static final int MAX_HISTORY_PATHS = 5;
@@ -81,9 +81,9 @@ public record CommandRenderer(
         CommandContext.program(),
         context.namespace(),
         addresses,
-        /* namesTarget= */ false,
-        context.sharedOptions(),
-        context.history().typedOption(),
+        /* alwaysNamesCluster= */ false,
+        context.bucketOptionsToSuggest(),
+        context.historyOption().optionToSuggest(),
         parallelism,
         spareKey);
   }
@@ -94,7 +94,7 @@ public record CommandRenderer(
         CommandContext.program(),
         context.namespace(),
         of(context).addresses(),
-        /* namesTarget= */ false,
+        /* alwaysNamesCluster= */ false,
         "",
         "",
         ParallelCalls.DEFAULT_THREADS,
@@ -112,7 +112,7 @@ public record CommandRenderer(
         CommandContext.program(),
         namespace,
         Map.of(),
-        /* namesTarget= */ false,
+        /* alwaysNamesCluster= */ false,
         "",
         "",
         ParallelCalls.DEFAULT_THREADS,
@@ -120,14 +120,14 @@ public record CommandRenderer(
   }
 
   /** Returns a renderer for commands that may be run much later, or in another shell. */
-  public CommandRenderer namingTarget() {
+  public CommandRenderer withExplicitCluster() {
     return new CommandRenderer(
         program,
         namespace,
         addresses,
-        /* namesTarget= */ true,
+        /* alwaysNamesCluster= */ true,
         sharedOptions,
-        history,
+        historyOption,
         parallelism,
         spareKey);
   }
@@ -136,7 +136,7 @@ public record CommandRenderer(
    * Returns a renderer for commands that must reach this address. They override each address
    * variable that the user set, because the CLI refuses two that disagree.
    */
-  public CommandRenderer at(URI address) {
+  public CommandRenderer withAddress(URI address) {
     Map<String, String> others =
         (addresses.isEmpty() ? Stream.of("VAULT_ADDR") : addresses.keySet().stream())
             .collect(Collectors.toMap(name -> name, _ -> address.toString()));
@@ -144,9 +144,9 @@ public record CommandRenderer(
         program,
         namespace,
         others,
-        /* namesTarget= */ true,
+        /* alwaysNamesCluster= */ true,
         sharedOptions,
-        history,
+        historyOption,
         parallelism,
         spareKey);
   }
@@ -157,9 +157,9 @@ public record CommandRenderer(
         program,
         "",
         addresses,
-        /* namesTarget= */ true,
+        /* alwaysNamesCluster= */ true,
         sharedOptions,
-        history,
+        historyOption,
         parallelism,
         spareKey);
   }
@@ -204,7 +204,7 @@ public record CommandRenderer(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
-            HistoryOption.COMMANDS.contains(arguments.getFirst()) ? history : "",
+            HistoryOption.COMMANDS.contains(arguments.getFirst()) ? historyOption : "",
             inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
   }
 
@@ -214,7 +214,7 @@ public record CommandRenderer(
    */
   private String variablesFor(List<String> arguments) {
     boolean needsTarget =
-        namesTarget
+        alwaysNamesCluster
             || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
     Map<String, String> variables = new TreeMap<>(needsTarget ? addresses : Map.of());
     if (inheritedBy(arguments.getFirst()).contains(Inherited.NAMESPACE)
@@ -240,7 +240,7 @@ public record CommandRenderer(
   }
 
   /** Returns a {@code diff --since} command that shows when the data at these paths changed. */
-  public String history(List<FullPath> paths) {
+  public String diffSince(List<FullPath> paths) {
     return words("diff", "--since", "7d")
         .each("--path", paths)
         .toList()
@@ -279,7 +279,7 @@ public record CommandRenderer(
   }
 
   public String path(FullPath path) {
-    return SafeText.word(path.typedIn(namespace));
+    return SafeText.word(path.relativeTo(namespace));
   }
 
   public String vault(String subcommand, String arguments) {
@@ -292,9 +292,10 @@ public record CommandRenderer(
 
   /**
    * Returns a {@code vault} or {@code bao} command that ignores the user's namespace, on a line of
-   * its own. Call {@link #at} first, because those programs don't accept a list of addresses.
+   * its own. Call {@link #withAddress} first, because those programs don't accept a list of
+   * addresses.
    */
-  public String serverLine(String binary, List<String> arguments) {
+  public String vaultCliLine(String binary, List<String> arguments) {
     Map<String, String> variables = new TreeMap<>(addresses);
     // Vault's CLI doesn't read BAO_ADDR.
     addresses.values().forEach(address -> variables.putIfAbsent("VAULT_ADDR", address));

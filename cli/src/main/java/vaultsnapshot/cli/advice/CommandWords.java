@@ -50,7 +50,7 @@ public final class CommandWords {
   }
 
   public CommandWords path(FullPath path) {
-    String typed = path.typedIn(namespace);
+    String typed = path.relativeTo(namespace);
     String word = MISREAD_START.matcher(typed).lookingAt() ? "/" + typed : typed;
     isTypeable &=
         !SecretPath.strip(word).isEmpty()

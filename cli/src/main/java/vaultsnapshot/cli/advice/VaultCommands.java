@@ -26,7 +26,7 @@ public record VaultCommands(String address) {
 
   /** Returns nothing if {@code vault} would take the path for another, or for an option. */
   private Optional<String> line(String command, String namespace, FullPath item) {
-    return Optional.of(item.typedIn(namespace))
+    return Optional.of(item.relativeTo(namespace))
         .filter(path -> UrlPaths.worksInCommand(path) && !path.matches("(?sU)[-\\s].*|.*\\s"))
         .map(path ->
             "\n  vault %s -address=%s -namespace=%s %s"

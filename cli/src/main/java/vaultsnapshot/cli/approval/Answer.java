@@ -34,15 +34,17 @@ public sealed interface Answer {
     /** Returns the snapshot that {@code --snapshot} would select for the typed time. */
     public Optional<SnapshotHistory.Entry> atTypedTime() throws IOException, InterruptedException {
       return hasTime
-          ? snapshots.newestFirst().stream().filter(entry -> !entry.beforeRestore()).findFirst()
+          ? snapshots.newestFirst().stream()
+              .filter(entry -> !entry.isPreRestoreBackup())
+              .findFirst()
           : Optional.empty();
     }
   }
 
   /** The user wants only these fields of a KV secret. */
-  record Fields(List<String> names, boolean meansAllMissing) implements OtherPlan {
+  record ChosenFields(List<String> names, boolean selectsAllMissing) implements OtherPlan {
     public RecoveryRequest applyTo(RecoveryRequest request) {
-      return request.withFields(names, meansAllMissing);
+      return request.withFields(names, selectsAllMissing);
     }
   }
 

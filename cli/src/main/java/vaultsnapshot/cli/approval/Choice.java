@@ -9,9 +9,10 @@ import java.util.Optional;
  * One option of a {@link Menu}.
  *
  * @param label the text in the list of options, such as {@code [d]etails}
- * @param words a regular expression for the first word of an answer that selects this option
+ * @param keywordPattern a regular expression for the first word of an answer that selects this
+ *     option
  */
-public record Choice(String label, String words, Action action) {
+public record Choice(String label, String keywordPattern, Action action) {
 
   /** What an option does. */
   @FunctionalInterface
@@ -32,7 +33,7 @@ public record Choice(String label, String words, Action action) {
     List<String> labelWords = List.of(label.replaceAll("[\\[\\]]", "").split(" ", -1));
     return new Choice(
         label,
-        words,
+        keywordPattern,
         argument -> {
           List<String> typed = List.of(argument.toLowerCase(Locale.ROOT).split("\\s+", -1));
           if (argument.isEmpty() || labelWords.containsAll(typed)) {
@@ -44,6 +45,6 @@ public record Choice(String label, String words, Action action) {
   }
 
   boolean matches(String answer) {
-    return answer.matches("(?is)(" + words + ")(\\s.*)?");
+    return answer.matches("(?is)(" + keywordPattern + ")(\\s.*)?");
   }
 }

@@ -38,7 +38,7 @@ public record ClusterAccess(
     VaultClient vault,
     SnapshotGate gate,
     Optional<Path> spareKey,
-    Task<ServingAddress> chosen)
+    Task<ServingAddress> servingAddress)
     implements ClusterConnection {
 
   /** Creates an access that chooses its address on first use, and keeps it for the whole run. */
@@ -54,7 +54,7 @@ public record ClusterAccess(
         vault,
         gate,
         spareKey,
-        Task.once(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
+        Task.memoize(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
   }
 
   /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
@@ -63,11 +63,11 @@ public record ClusterAccess(
   }
 
   public URI address() throws IOException, InterruptedException {
-    return chosen.run().address();
+    return servingAddress.run().address();
   }
 
   PlanReport.Cluster describe() throws IOException, InterruptedException {
-    SealStatus status = chosen.run().seal();
+    SealStatus status = servingAddress.run().seal();
     return new PlanReport.Cluster(
         address().toString(),
         status.clusterId().orElse(""),
@@ -81,8 +81,8 @@ public record ClusterAccess(
 
   @Override
   public VaultSession logIn() throws IOException, InterruptedException {
-    Optional<String> plannedId = chosen.run().seal().clusterId();
-    VaultClient client = vault.until(Deadlines.transfer());
+    Optional<String> plannedId = servingAddress.run().seal().clusterId();
+    VaultClient client = vault.withDeadline(Deadlines.forTransfer());
     ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
     if (plannedId.isPresent() && !plannedId.get().equals(node.clusterId())) {
       throw new ExplainedException(
@@ -99,19 +99,19 @@ public record ClusterAccess(
   }
 
   @Override
-  public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
+  public OpenSnapshot decrypt(SealedSnapshot.Archive fresh)
       throws IOException, InterruptedException {
-    return input.withKeysFirst(() -> LiveSnapshots.unseal(fresh, gate));
+    return input.readKeysBeforeAnswers(() -> LiveSnapshots.decrypt(fresh, gate));
   }
 
   @Override
-  public void foundDamage(List<DamagedRecord> records) {
+  public void reportDamage(List<DamagedRecord> records) {
     context.warn(DamageWarning.ofCluster(records));
   }
 
   @Override
-  public Path temporaryFolder() {
-    return context.temporaryFolder();
+  public Path temporaryDirectory() {
+    return context.temporaryDirectory();
   }
 
   @Override
@@ -124,8 +124,8 @@ public record ClusterAccess(
    * snapshot's file is already deleted on return, so its data can't be read. The caller closes the
    * result.
    */
-  public OpenSnapshot currentKeys() throws IOException, InterruptedException {
-    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
+  public OpenSnapshot takeSnapshotForKeys() throws IOException, InterruptedException {
+    try (StagedFile file = StagedFile.createIn(context.temporaryDirectory())) {
       return LiveSnapshots.open(context, logIn(), file, gate);
     }
   }

@@ -4,20 +4,20 @@ package vaultsnapshot.cli.approval;
  * Decides which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe in their
  * answers, so allowing a new question without a terminal would break them.
  *
- * <p>{@code yes}, {@code confirm}, {@code json} and {@code out} say whether the command-line option
- * of that name was given.
+ * <p>{@code hasYesOption}, {@code hasConfirmOption}, {@code json} and {@code out} say whether the
+ * command-line option of that name was given.
  *
- * @param dryRun whether {@code --dry-run} or {@code --out} was given
- * @param saved whether the run applies a saved plan ({@code --plan})
+ * @param isDryRun whether {@code --dry-run} or {@code --out} was given
+ * @param appliesSavedPlan whether the run applies a saved plan ({@code --plan})
  */
 public record Interaction(
-    boolean terminal,
-    boolean dryRun,
-    boolean yes,
-    boolean confirm,
+    boolean isOnTerminal,
+    boolean isDryRun,
+    boolean hasYesOption,
+    boolean hasConfirmOption,
     boolean json,
     boolean out,
-    boolean saved) {
+    boolean appliesSavedPlan) {
 
   public enum Question {
     /** Whether to apply the plan. */
@@ -58,23 +58,23 @@ public record Interaction(
 
   public boolean allows(Question question) {
     return switch (question) {
-      case APPLY -> !dryRun && !yes;
-      case HOST_NAME -> !dryRun && !confirm;
+      case APPLY -> !isDryRun && !hasYesOption;
+      case HOST_NAME -> !isDryRun && !hasConfirmOption;
       // Don't let the user alter a saved plan. With fewer paths, it could write something that
       // wasn't reviewed, such as an entity with a new ID.
-      case EXCLUDE, FIX_PATH -> terminal && !saved;
+      case EXCLUDE, FIX_PATH -> isOnTerminal && !appliesSavedPlan;
       case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
       case HELD_VERSION, SEARCH_OTHER -> isReviewedByPerson() && !needsSinglePlan();
-      case KEEP_IDS -> terminal && !dryRun && !saved;
-      case OTHER_SEAL_KEY -> !dryRun;
-      case SEARCH_ABSENT -> !dryRun && !needsSinglePlan();
-      case PICK_INCIDENT -> terminal && !confirm;
-      case WIDER_PERIOD -> out || (terminal && !confirm);
+      case KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
+      case OTHER_SEAL_KEY -> !isDryRun;
+      case SEARCH_ABSENT -> !isDryRun && !needsSinglePlan();
+      case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
+      case WIDER_PERIOD -> out || (isOnTerminal && !hasConfirmOption);
     };
   }
 
   private boolean isReviewedByPerson() {
-    return terminal && !dryRun && !yes && !saved;
+    return isOnTerminal && !isDryRun && !hasYesOption && !appliesSavedPlan;
   }
 
   /**
@@ -82,6 +82,6 @@ public record Interaction(
    * run. Such a run can't search older snapshots, which would produce more plans.
    */
   public boolean needsSinglePlan() {
-    return json || out || saved;
+    return json || out || appliesSavedPlan;
   }
 }

@@ -17,7 +17,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
   private static final int ATTEMPTS = 3;
 
   /** Returns the line that lists the choices. */
-  public String options() {
+  public String choicesLine() {
     return choices.stream()
         .map(choice -> choice.label() + ", ")
         .collect(Collectors.joining("", "Options: ", "[q]uit"));

@@ -47,7 +47,7 @@ public record OlderOption(
 
   private Optional<Instant> parse(String time) {
     try {
-      return TimeConverter.endOf(new RelativeTime(context.clock()).convert(time));
+      return TimeConverter.parseUpperBound(new RelativeTime(context.clock()).convert(time));
     } catch (TypeConversionException inTheFuture) {
       return Optional.empty();
     }

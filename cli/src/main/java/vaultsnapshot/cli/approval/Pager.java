@@ -39,6 +39,6 @@ final class Pager {
 
   private static String question(PlanReport report, int shown, int total, String choices) {
     return "Plan for %s, line %d of %d. Enter for more, %s: "
-        .formatted(Printable.line(report.cluster().address()), shown, total, choices);
+        .formatted(Printable.escapeLine(report.cluster().address()), shown, total, choices);
   }
 }

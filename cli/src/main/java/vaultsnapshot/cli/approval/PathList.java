@@ -63,14 +63,17 @@ public final class PathList {
   /**
    * The paths in a file.
    *
-   * @param ofRun the paths that an earlier {@code recover} or {@code undo} wrote into the file, so
-   *     that it can be reverted. They aren't typos if they match no change
-   * @param isAllOfRun whether the file has no other paths
+   * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
+   *     file, so that it can be reverted. They aren't typos if they match no change
+   * @param hasOnlyRevertPaths whether the file has no other paths
    * @param addedLines the number of lines that were skipped because they start with +
    */
-  public record Content(
-      List<WantedPath> paths, Set<String> ofRun, boolean isAllOfRun, long addedLines) {
-    public static final Content NONE = new Content(List.of(), Set.of(), false, 0);
+  public record PathFileContent(
+      List<WantedPath> paths,
+      Set<String> revertPaths,
+      boolean hasOnlyRevertPaths,
+      long addedLines) {
+    public static final PathFileContent NONE = new PathFileContent(List.of(), Set.of(), false, 0);
 
     public List<Hint> hints() {
       return addedLines == 0
@@ -82,7 +85,7 @@ public final class PathList {
     }
   }
 
-  public static Content read(Path file) throws InvalidInputException {
+  public static PathFileContent read(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
@@ -97,14 +100,14 @@ public final class PathList {
           text.lines()
               .filter(line ->
                   line.stripLeading().startsWith("~")
-                      && line.contains(RevertSelection.MARK.strip()))
+                      && line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
               .collect(Collectors.joining("\n"));
       Set<String> ofRun =
           marked.isEmpty()
               ? Set.of()
               : parse(marked).stream().map(WantedPath::path).collect(Collectors.toSet());
-      return new Content(
-          asTyped(all),
+      return new PathFileContent(
+          normalize(all),
           ofRun,
           all.stream().map(WantedPath::path).allMatch(ofRun::contains),
           linesOf(text).stream().filter(PathList::isAdded).count());
@@ -117,7 +120,7 @@ public final class PathList {
   }
 
   /** Normalizes each path in the same way as a path on the command line, and drops empty paths. */
-  private static List<WantedPath> asTyped(List<WantedPath> lines) {
+  private static List<WantedPath> normalize(List<WantedPath> lines) {
     List<WantedPath> paths = new ArrayList<>();
     for (WantedPath line : lines) {
       if (!SecretPath.strip(line.path()).isEmpty()) {
@@ -146,7 +149,7 @@ public final class PathList {
         throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
       }
       Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
-      if (!path.matches() || mayContinue(path, hasSign)) {
+      if (!path.matches() || isAmbiguous(path, hasSign)) {
         throw invalid(
             i,
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
@@ -183,7 +186,7 @@ public final class PathList {
   }
 
   /** Returns whether the text after a path may be the rest of a name with spaces. */
-  private static boolean mayContinue(Matcher path, boolean hasSign) {
+  private static boolean isAmbiguous(Matcher path, boolean hasSign) {
     String rest = path.group("rest");
     if (rest == null || DETAILS.matcher(rest).matches()) {
       return false;

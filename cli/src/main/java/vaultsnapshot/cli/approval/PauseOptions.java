@@ -28,7 +28,7 @@ public final class PauseOptions {
           "If the recovery needs downtime, go ahead even if it would overwrite concurrent writes (default: retry, then stop).")
   private boolean mayLoseWrites;
 
-  public Optional<String> confirmed() {
+  public Optional<String> confirmedHost() {
     return confirmed;
   }
 
@@ -37,7 +37,7 @@ public final class PauseOptions {
   }
 
   void requireFeasible(PausePlan plan) throws ExplainedException {
-    if (!mayLoseWrites && plan.schedule().isHopeless()) {
+    if (!mayLoseWrites && plan.schedule().wouldAbortEveryAttempt()) {
       throw new ExplainedException(ScheduleTexts.refusal(plan.schedule()));
     }
   }

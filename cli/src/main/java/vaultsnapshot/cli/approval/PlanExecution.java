@@ -14,7 +14,7 @@ import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
-import vaultsnapshot.cli.revert.RunBackup;
+import vaultsnapshot.cli.revert.RevertRecorder;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
@@ -23,16 +23,16 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
-import vaultsnapshot.recovery.saved.LimitedRun;
+import vaultsnapshot.recovery.saved.RunLimitedToSavedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -54,7 +54,7 @@ public record PlanExecution(
     Optional<SavedPlan> saved,
     RunRecord runRecord,
     List<Hint> hints,
-    BackupCheck backupCheck) {
+    BackupDecider backupDecider) {
 
   public PlanExecution(
       ClusterAccess access,
@@ -72,7 +72,7 @@ public record PlanExecution(
         saved,
         runRecord,
         hints,
-        new BackupCheck(access, options.noBackup()));
+        new BackupDecider(access, options.noBackup()));
   }
 
   public CommandContext context() {
@@ -83,15 +83,15 @@ public record PlanExecution(
     return interaction.allows(question);
   }
 
-  public ApprovalPrompt promptFor(PreparedRun planned) throws IOException, InterruptedException {
+  public ApprovalPrompt promptFor(ReviewableRun planned) throws IOException, InterruptedException {
     return promptFor(planned, List.of());
   }
 
-  private ApprovalPrompt promptFor(PreparedRun planned, Collection<FullPath> excluded)
+  private ApprovalPrompt promptFor(ReviewableRun planned, Collection<FullPath> excluded)
       throws IOException, InterruptedException {
     return new ApprovalPrompt(
         new ApprovalPrompt.Inputs(
-            context(), options, pauseOptions, interaction, runRecord, backupCheck, hints),
+            context(), options, pauseOptions, interaction, runRecord, backupDecider, hints),
         planned,
         excluded);
   }
@@ -117,8 +117,9 @@ public record PlanExecution(
       saved.get().requireCluster(cluster);
     }
     // For recover, this check only improves the message: a pause rejects its next request.
-    if (runRecord.operation() == PlanReport.Operation.UNDO || !backupCheck.mayRunOutOfUses()) {
-      ClientPause.requireNone(access.api().in(""));
+    if (runRecord.operation() == PlanReport.Operation.UNDO
+        || !backupDecider.tokenMayRunOutOfUses()) {
+      ClientPause.requireNone(access.api().inNamespace(""));
     }
     pauseOptions.checkConfirmation(access);
     return cluster;
@@ -129,7 +130,7 @@ public record PlanExecution(
    * saved plan lists are applied. For a dry run, the result says whether the real run would be
    * complete.
    */
-  public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
+  public RunResult run(ReviewableRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
       return askAndWrite(promptFor(planned), List.of());
     }
@@ -139,16 +140,16 @@ public record PlanExecution(
     SavedPlanCheck check =
         new SavedPlanCheck(
             approved, planned.macs(fresh), fresh.operation() == PlanReport.Operation.UNDO);
-    LimitedRun<PreparedRun> limited = LimitedRun.of(planned, check);
+    RunLimitedToSavedPlan<ReviewableRun> limited = RunLimitedToSavedPlan.of(planned, check);
     if (!limited.outdated().isEmpty()) {
       PlanReport report = limited.run().report(Optional.empty());
-      runRecord.planned(report);
+      runRecord.recordPlan(report);
       return finish(
           report, new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdated(), List.of()));
     }
     if (!limited.unlisted().isEmpty()) {
       context()
-          .note(
+          .inform(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
     Set<FullPath> excluded = new HashSet<>(limited.unlisted());
@@ -160,8 +161,8 @@ public record PlanExecution(
    * Shows the prompt's plan, and applies it unless the user declines or wants another plan. It
    * isn't checked against a saved plan.
    */
-  public Review review(ApprovalPrompt prompt) throws IOException, InterruptedException {
-    return review(prompt, List.of());
+  public Review reviewAndApply(ApprovalPrompt prompt) throws IOException, InterruptedException {
+    return reviewAndApply(prompt, List.of());
   }
 
   /**
@@ -170,13 +171,13 @@ public record PlanExecution(
    * @param unresolved the failures listed in the saved plan that could be repaired now, but stay
    *     unrepaired because the saved plan doesn't approve the change. They are added to the result
    */
-  private Review review(ApprovalPrompt prompt, List<Skip> unresolved)
+  private Review reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
     prompt.show();
-    if (interaction.dryRun()) {
+    if (interaction.isDryRun()) {
       return new Review.Ended(endDryRun(prompt, unresolved));
     }
-    boolean isOnTerminal = prompt.prompts();
+    boolean isOnTerminal = prompt.asksOnTerminal();
     return switch (prompt.approve()) {
       case Answer.OtherPlan other -> other;
       case Answer.Plain.YES -> new Review.Ended(applyApproved(prompt, unresolved, isOnTerminal));
@@ -189,42 +190,46 @@ public record PlanExecution(
    * Shows a plan without asking for approval or applying it. The status in the run's JSON record
    * remains "not started".
    */
-  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
+  public void showOnly(ReviewableRun planned) throws IOException, InterruptedException {
     promptFor(planned).show();
   }
 
   /** Runs a prompt that offers no other plan. */
   private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
-    return ((Review.Ended) review(prompt, unresolved)).result();
+    return ((Review.Ended) reviewAndApply(prompt, unresolved)).result();
   }
 
   private RunResult applyApproved(
       ApprovalPrompt prompt, List<Skip> unresolved, boolean isOnTerminal)
       throws IOException, InterruptedException {
-    if (!prompt.run().plan().canApply()) {
+    if (!prompt.preparedRun().plan().canApply()) {
       return finish(prompt.report(), unwritten(prompt, unresolved));
     }
-    Optional<OpenSnapshot> source = prompt.run().planned().sourceIfAny();
-    RunBackup backup =
+    Optional<OpenSnapshot> source = prompt.preparedRun().plannedRun().findSourceSnapshot();
+    RevertRecorder recorder =
         backupFor(
             prompt.report(),
             source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty());
-    if (!backup.begin(isOnTerminal)) {
+    if (!recorder.begin(isOnTerminal)) {
       return finish(prompt.report(), RunResult.of(Status.CANCELLED));
     }
-    runRecord.start(backupCheck.token());
-    RunResult result = write(prompt.run(), prompt.report(), backup).leaving(unresolved);
+    runRecord.start(backupDecider.tokenStatus());
+    RunResult result =
+        write(prompt.preparedRun(), prompt.report(), recorder).withRemaining(unresolved);
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
     PlanReport report =
-        prompt.run().report(prompt.report().downtime()).excluding(prompt.report().excluded());
-    runRecord.planned(report);
+        prompt
+            .preparedRun()
+            .report(prompt.report().downtime())
+            .excluding(prompt.report().excluded());
+    runRecord.recordPlan(report);
     return finish(report, result);
   }
 
-  public PlanReport withBackup(PlanReport report) throws IOException, InterruptedException {
-    return report.with(backupCheck.forPlan(report.plan())).withHints(hints);
+  public PlanReport withBackupAndHints(PlanReport report) throws IOException, InterruptedException {
+    return report.withBackup(backupDecider.forPlan(report.plan())).withHints(hints);
   }
 
   /**
@@ -232,74 +237,76 @@ public record PlanExecution(
    */
   public RunResult apply(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RunBackup backup = backupFor(report, Optional.empty());
-    PlanRunner runner = new PlanRunner(writes, Polling.REAL_TIME, _ -> {});
+    RevertRecorder recorder = backupFor(report, Optional.empty());
+    PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
     return finish(
         report,
-        backup.begin(/* mayAsk= */ true)
-            ? backup.apply(runner, () -> runner.run(PauseWriter.NONE))
+        recorder.begin(/* mayAsk= */ true)
+            ? recorder.apply(runner, () -> runner.run(PauseWriter.NONE))
             : RunResult.of(Status.CANCELLED));
   }
 
-  private RunBackup backupFor(PlanReport report, Optional<SnapshotMounts> source) {
-    return new RunBackup(
+  private RevertRecorder backupFor(PlanReport report, Optional<SnapshotMounts> source) {
+    return new RevertRecorder(
         context(), access, report, source, runRecord, /* mayWriteFiles= */ !options.noBackup());
   }
 
-  private RunResult write(PreparedRun run, PlanReport report, RunBackup backup)
+  private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
-    Optional<PausePlan> paused = run.planned().pause();
+    Optional<PausePlan> paused = run.plannedRun().pause();
     Optional<PauseReport> pauseReport =
         paused.map(plan -> new PauseReport(context(), plan, runRecord));
     PauseWriter pause =
         paused
-            .map(plan -> pauseRunner(plan, pauseReport.orElseThrow(), backup))
+            .map(plan -> pauseRunner(plan, pauseReport.orElseThrow(), recorder))
             .orElse(PauseWriter.NONE);
-    run.planned().deleteClusterSnapshot();
+    run.plannedRun().deleteClusterSnapshot();
     PlanRunner runner =
         new PlanRunner(
-            run.planned().writes(),
-            Polling.REAL_TIME,
-            run.file()
-                .map(file -> file.count("Writing", Optional.of(run.plan().changes().size())))
+            run.plannedRun().writePlan(),
+            PollingClock.REAL_TIME,
+            run.sourceSnapshot()
+                .map(file ->
+                    file.startEntryProgress("Writing", Optional.of(run.plan().changes().size())))
                 .orElse(_ -> {}));
     runRecord.watch(runner);
     try {
       RunResult result =
           run.conclude(
-              backup.apply(
+              recorder.apply(
                   runner,
                   () -> {
                     try {
                       return runner.run(pause);
                     } finally {
-                      run.file().ifPresent(TemporarySnapshot::endCount);
+                      run.sourceSnapshot().ifPresent(TemporarySnapshot::endEntryProgress);
                     }
                   }));
       if (runner.result().status() != Status.COMPLETE) {
-        pauseReport.ifPresent(PauseReport::offerLastResort);
+        pauseReport.ifPresent(PauseReport::suggestRestoringBackup);
       }
       return result;
     } catch (IOException | InterruptedException | RuntimeException stopped) {
-      pauseReport.ifPresent(PauseReport::offerLastResort);
+      pauseReport.ifPresent(PauseReport::suggestRestoringBackup);
       finish(report, runner.result().unfinished());
       if (!runRecord.hasSentWrites()) {
-        context().note(StageTexts.effect(Effect.UNCHANGED));
+        context().inform(StageTexts.describeEffect(RestoreEffect.UNCHANGED));
       }
       throw stopped;
     }
   }
 
-  private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RunBackup backup) {
+  private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RevertRecorder recorder) {
     return new PauseRunner(
         access,
         pauseOptions.applyTo(plan),
-        () -> report.createBackupFile(backup::beginPause),
+        () -> report.createBackupFile(recorder::beginPause),
         report);
   }
 
   private static RunResult unwritten(ApprovalPrompt prompt, List<Skip> unresolved) {
-    return RunResult.of(List.of(), prompt.run().plan().skipped(), List.of()).leaving(unresolved);
+    return RunResult.of(List.of(), prompt.preparedRun().plan().skipped(), List.of())
+        .withRemaining(unresolved);
   }
 
   private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolved)
@@ -313,7 +320,7 @@ public record PlanExecution(
     RunResult result = unwritten(prompt, unresolved);
     if (result.status() != Status.COMPLETE) {
       context()
-          .fail(
+          .printError(
               "Applying this plan would leave problems unresolved: %s."
                   .formatted(
                       String.join(
@@ -329,7 +336,8 @@ public record PlanExecution(
    * may log only one of the two output streams, and {@code --json} prints no text plan.
    */
   private boolean repeatsFailures() {
-    return options.listsAll(context()) && (options.json() || !context().layouts().areMerged());
+    return options.listsAll(context())
+        && (options.json() || !context().layouts().shareDestination());
   }
 
   public RunResult finish(PlanReport report, RunResult result) {
@@ -343,7 +351,7 @@ public record PlanExecution(
             options.listsAll(context()),
             runRecord.hasSentWrites(),
             repeatsFailures(),
-            context().placement());
+            context().outputMode());
     // Otherwise, the plan has just said this.
     if (runRecord.hasSentWrites() || options.json()) {
       hints.forEach(hint -> context().print(hint.text()));

@@ -105,7 +105,7 @@ public final class PlanOptions {
   /**
    * Makes the output compact, if a person reads it on a terminal and will be asked every question.
    */
-  public void choosePlacement(CommandContext context, ParseResult arguments) {
+  public void preferCompactIfInteractive(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
       context.preferCompact(arguments.originalArgs());
@@ -114,10 +114,10 @@ public final class PlanOptions {
 
   public Interaction interaction(CommandContext context, boolean yes, PauseOptions pause) {
     return new Interaction(
-        context.terminal(),
+        context.isInteractive(),
         dryRun || out.isPresent(),
         yes,
-        pause.confirmed().isPresent(),
+        pause.confirmedHost().isPresent(),
         json,
         out.isPresent(),
         plan.isPresent());

@@ -8,9 +8,9 @@ import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.saved.PlanFile;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
-import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -23,19 +23,19 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 final class RequestTexts {
   private final List<Line> lines = new ArrayList<>();
   private final String namespace;
-  private final Folding folding;
+  private final ListLimit listLimit;
 
-  private RequestTexts(String namespace, Folding folding) {
+  private RequestTexts(String namespace, ListLimit listLimit) {
     this.namespace = namespace;
-    this.folding = folding;
+    this.listLimit = listLimit;
   }
 
   /**
    * Returns the lines that describe a saved plan's command and paths. Returns no lines if the file
    * is the JSON record of a run, which doesn't store them.
    */
-  static List<Line> of(PlanFile file, Folding folding) throws InvalidInputException {
-    RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), folding);
+  static List<Line> of(PlanFile file, ListLimit listLimit) throws InvalidInputException {
+    RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), listLimit);
     switch (file.report().operation()) {
       case RECOVER -> file.request(RecoverArguments.class, "show").ifPresent(texts::addRecover);
       case UNDO -> file.request(UndoArguments.class, "show").ifPresent(texts::addUndo);
@@ -50,15 +50,17 @@ final class RequestTexts {
         .choice()
         .liveVersion()
         .ifPresent(version -> words.add("--live-version " + version.number()));
-    request.permissions().forEach(permission -> words.add(option(permission)));
+    request.permissions().forEach(option -> words.add(option(option)));
     add("Command:", Stream.of(String.join(" ", words)));
     Set<WantedPath> typed = Set.copyOf(request.typed());
-    add("Copies:", request.paths().stream().filter(WantedPath::isCopy).map(this::describe));
-    add("Path:", request.typed().stream().filter(path -> !path.isCopy()).map(this::describe));
+    add("Copies:", request.paths().stream().filter(WantedPath::hasOtherTarget).map(this::describe));
+    add(
+        "Path:",
+        request.typed().stream().filter(path -> !path.hasOtherTarget()).map(this::describe));
     add(
         "Listed:",
         request.paths().stream()
-            .filter(path -> !path.isCopy() && !typed.contains(path))
+            .filter(path -> !path.hasOtherTarget() && !typed.contains(path))
             .map(this::describe));
     add("Excludes:", request.exclude().stream().map(this::word));
     add("Field:", request.choice().fields().stream().map(SafeText::word));
@@ -73,8 +75,8 @@ final class RequestTexts {
     add("Old credentials:", request.oldCredentials().stream().map(this::word));
   }
 
-  private static String option(RecoveryRequest.Permission permission) {
-    return switch (permission) {
+  private static String option(RecoveryRequest.RecoverOption option) {
+    return switch (option) {
       case OVERWRITE -> "--overwrite";
       case WHOLE -> "--whole";
       case EXACT -> "--exact";
@@ -84,12 +86,12 @@ final class RequestTexts {
 
   private String describe(WantedPath path) {
     return word(path.path())
-        + (path.isCopy() ? " to " + word(path.target()) : "")
+        + (path.hasOtherTarget() ? " to " + word(path.target()) : "")
         + (path.onlyPlace() ? " (only the mount's location)" : "");
   }
 
   private String word(String path) {
-    return SafeText.word(new FullPath(path).typedIn(namespace));
+    return SafeText.word(new FullPath(path).relativeTo(namespace));
   }
 
   /**
@@ -97,7 +99,7 @@ final class RequestTexts {
    * mistaken for a line of the plan.
    */
   private void add(String label, Stream<String> values) {
-    for (String value : folding.first(values.toList())) {
+    for (String value : listLimit.shorten(values.toList())) {
       lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
     }
   }

@@ -12,10 +12,10 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.plan.saved.PlanFile;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -32,7 +32,7 @@ import vaultsnapshot.core.text.Printable;
     },
     description = "Needs no keys, token, snapshot or network. See docs/recover/plans.md.")
 public final class ShowCommand implements Callable<Integer> {
-  private static final Folding FEW_PATHS = new Folding(3);
+  private static final ListLimit FEW_PATHS = new ListLimit(3);
 
   private final CommandContext context;
 
@@ -53,11 +53,11 @@ public final class ShowCommand implements Callable<Integer> {
     Layout layout = context.layouts().out();
     Instant now = context.clock().instant();
     PlanFile plan = PlanFile.read(file, "show");
-    List<Line> details = new ArrayList<>(RequestTexts.of(plan, Folding.NONE));
+    List<Line> details = new ArrayList<>(RequestTexts.of(plan, ListLimit.NONE));
     details.addAll(plan.render(layout, now));
     String question =
         "Plan for %s. Enter for all details, q to quit: "
-            .formatted(Printable.line(plan.report().cluster().address()));
+            .formatted(Printable.escapeLine(plan.report().cluster().address()));
     boolean fits = Line.page(details, question, layout).size() == details.size();
     if (all || fits || layout.isPlain()) {
       Line.print(details, context.out(), layout);

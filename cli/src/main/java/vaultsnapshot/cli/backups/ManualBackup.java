@@ -52,11 +52,11 @@ public final class ManualBackup {
     }
     environment.problems().throwIfAny("Configuration error");
     boolean quiet = output == Output.NOTHING;
-    Instant deadline = Deadlines.transfer();
+    Instant deadline = Deadlines.forTransfer();
     try (S3Client s3 = CatalogConnection.connect(context, settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
-      if (context.terminal() && !quiet) {
-        context.note("Taking a snapshot of " + settings.storage().cluster() + ".");
+      if (context.isInteractive() && !quiet) {
+        context.inform("Taking a snapshot of " + settings.storage().cluster() + ".");
       }
       PrintStream log =
           quiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
@@ -68,11 +68,11 @@ public final class ManualBackup {
               PartBuffers.forHeap(),
               output == Output.JSON_LOG
                   ? Log.to(log, context.clock())
-                  : Log.toPeople(log, context.clock()),
+                  : Log.toTerminal(log, context.clock()),
               progress,
               context.clock(),
               Thread::sleep,
-              context.temporaryFolder());
+              context.temporaryDirectory());
       BackupRequest request =
           new BackupRequest(
               BackupRequest.Action.BACKUP,

@@ -39,7 +39,7 @@ public final class SnapshotCommand implements Callable<Integer> {
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
     formerOptions.refuseSecretFile();
     ManualBackup.Output output =
-        options.json() && !context.terminal()
+        options.json() && !context.isInteractive()
             ? ManualBackup.Output.JSON_LOG
             : ManualBackup.Output.WARNINGS;
     Receipt receipt = ManualBackup.take(context, options.label(), output);

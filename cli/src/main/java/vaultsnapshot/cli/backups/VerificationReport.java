@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
-record VerificationReport(List<Dated> snapshots) {
+record VerificationReport(List<ResultWithTime> snapshots) {
 
   /**
    * A snapshot's result with its time.
@@ -21,7 +21,8 @@ record VerificationReport(List<Dated> snapshots) {
    * @param ageProblem why the snapshot fails {@code --max-age}, which is no reason not to restore
    *     it
    */
-  public record Dated(SnapshotResult result, Optional<Instant> time, Optional<String> ageProblem) {
+  public record ResultWithTime(
+      SnapshotResult result, Optional<Instant> time, Optional<String> ageProblem) {
     public List<String> problems() {
       return Stream.concat(result.problems().stream(), ageProblem.stream()).toList();
     }
@@ -33,10 +34,10 @@ record VerificationReport(List<Dated> snapshots) {
 
   public String toJson() {
     List<JsonObject> list = snapshots.stream().map(VerificationReport::json).toList();
-    return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
+    return RecordJson.formatResult("verified", passed(), Map.of("snapshots", list));
   }
 
-  private static JsonObject json(Dated dated) {
+  private static JsonObject json(ResultWithTime dated) {
     SnapshotResult finding = dated.result();
     return Json.of(
         "key",
@@ -50,7 +51,7 @@ record VerificationReport(List<Dated> snapshots) {
         "raftTerm",
         finding.content().map(content -> content.meta().term()),
         "entries",
-        finding.content().map(VerifiedSnapshot::entries),
+        finding.content().map(VerifiedSnapshot::entryCount),
         "sha256",
         finding.content().map(VerifiedSnapshot::sha256),
         "problems",

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.backups.VerificationReport.Dated;
+import vaultsnapshot.cli.backups.VerificationReport.ResultWithTime;
 import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -19,9 +19,9 @@ final class VerifyOutput {
   private final CommandContext context;
   private final MaxAgeOption maxAge;
   private final boolean json;
-  private final List<Dated> findings = new ArrayList<>();
+  private final List<ResultWithTime> findings = new ArrayList<>();
   private final List<SnapshotResult> bad = new ArrayList<>();
-  private int unread;
+  private int unreadableCount;
   private boolean hasCheckedAge;
 
   VerifyOutput(CommandContext context, MaxAgeOption maxAge, boolean json) {
@@ -31,36 +31,36 @@ final class VerifyOutput {
   }
 
   /** Adds a snapshot's result. --max-age applies to the first. */
-  void checked(SnapshotResult result, Optional<Instant> time) {
+  void addChecked(SnapshotResult result, Optional<Instant> time) {
     Optional<String> ageProblem =
         hasCheckedAge ? Optional.empty() : maxAge.findProblem(context, time);
     hasCheckedAge = true;
     if (result.problems().isEmpty()) {
-      add(ageProblem.isPresent() ? "OLD" : "good", new Dated(result, time, ageProblem));
+      add(ageProblem.isPresent() ? "OLD" : "good", new ResultWithTime(result, time, ageProblem));
     } else {
       bad.add(result);
-      add("BAD", new Dated(result, time, ageProblem));
+      add("BAD", new ResultWithTime(result, time, ageProblem));
     }
   }
 
   /** Adds a snapshot that was missing from the start, so that its age doesn't count. */
-  void deleted(SnapshotResult result) {
+  void addDeleted(SnapshotResult result) {
     bad.add(result);
-    add("BAD", new Dated(result, Optional.empty(), Optional.empty()));
+    add("BAD", new ResultWithTime(result, Optional.empty(), Optional.empty()));
   }
 
   /** Adds a snapshot that S3 didn't deliver, so that nothing is known about its content. */
-  void unread(SnapshotResult result) {
-    unread++;
+  void addUnreadable(SnapshotResult result) {
+    unreadableCount++;
     // If this is the newest, an older one's age would suggest that backups have stopped.
     hasCheckedAge = true;
-    add("ERROR", new Dated(result, Optional.empty(), Optional.empty()));
+    add("ERROR", new ResultWithTime(result, Optional.empty(), Optional.empty()));
   }
 
-  private void add(String mark, Dated finding) {
+  private void add(String mark, ResultWithTime finding) {
     findings.add(finding);
     if (!json) {
-      context.print("%-6s%s".formatted(mark, Printable.line(finding.result().key())));
+      context.print("%-6s%s".formatted(mark, Printable.escapeLine(finding.result().key())));
       finding.problems().forEach(problem -> context.print("      " + problem));
     }
   }
@@ -77,10 +77,10 @@ final class VerifyOutput {
     } else {
       printVerdict(report);
     }
-    if (unread > 0 && bad.isEmpty()) {
+    if (unreadableCount > 0 && bad.isEmpty()) {
       return ExitCode.FAILED;
     }
-    return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+    return report.passed() ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
   /**
@@ -89,23 +89,23 @@ final class VerifyOutput {
    */
   private void printVerdict(VerificationReport report) {
     String all = Amounts.count(findings.size(), "snapshot");
-    if (unread > 0) {
-      context.fail(
+    if (unreadableCount > 0) {
+      context.printError(
           "Incomplete: %d of %s couldn't be checked. Fix the cause under each ERROR, and verify again."
-              .formatted(unread, all));
+              .formatted(unreadableCount, all));
     }
     if (!bad.isEmpty()) {
-      context.fail("Failed: %d of %s. %s".formatted(bad.size(), all, advice()));
+      context.printError("Failed: %d of %s. %s".formatted(bad.size(), all, advice()));
     } else if (report.passed()) {
-      context.note("Passed: %s, complete and undamaged.".formatted(all));
-    } else if (unread == 0) {
-      context.fail(
+      context.inform("Passed: %s, complete and undamaged.".formatted(all));
+    } else if (unreadableCount == 0) {
+      context.printError(
           "Failed: %s complete and undamaged, but not recent enough for --max-age.".formatted(all));
     }
   }
 
   private String advice() {
-    if (context.history().address().isPresent()) {
+    if (context.historyOption().address().isPresent()) {
       return "Don't restore a snapshot that is marked BAD.";
     }
     return bad.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)

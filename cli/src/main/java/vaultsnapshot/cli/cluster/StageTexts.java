@@ -6,32 +6,32 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.RateLimits;
-import vaultsnapshot.recovery.cluster.SealableNamespace;
-import vaultsnapshot.recovery.restore.send.Effect;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.cluster.SelfSealedNamespace;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 
 /**
  * The progress and status messages of a restore. A pause of {@code recover} or {@code undo} uses
  * them too, because it also restores a snapshot.
  */
 public final class StageTexts {
-  public static final String UNGUARDED =
+  public static final String NO_DEADLOCK_GUARD =
       "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
 
-  private static final String END = CommandRenderer.plain().inline("end-pause");
+  private static final String END_PAUSE_COMMAND = CommandRenderer.plain().inline("end-pause");
 
   public static final String END_DENIED =
       "Your token isn't allowed to end the pause, so clients may still get HTTP 429. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
-          + END;
+          + END_PAUSE_COMMAND;
 
   private StageTexts() {}
 
   /** Returns the progress message for a stage of a restore or pause. */
-  public static String stage(Stage stage) {
+  public static String describeStage(RestoreStage stage) {
     return switch (stage) {
       case PAUSING ->
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
-              + END;
+              + END_PAUSE_COMMAND;
       case REPEATING ->
           "Vault may have written new data since the recovery began. Starting over automatically, so that this data isn't overwritten.";
       case SENDING -> "Restoring. Don't interrupt this.";
@@ -46,12 +46,12 @@ public final class StageTexts {
               + " minutes.";
       case ENDING_PAUSE_FIRST ->
           "Client requests are still paused. Trying to resume them before this command exits. If that fails, run: "
-              + END;
+              + END_PAUSE_COMMAND;
     };
   }
 
   /** Returns a message that says whether a failed restore has changed the cluster's data. */
-  public static String effect(Effect effect) {
+  public static String describeEffect(RestoreEffect effect) {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
       case UNCLEAR ->
@@ -66,13 +66,13 @@ public final class StageTexts {
    * Returns a message that says whether a pause is still blocking clients, and if so, how to
    * unblock them.
    */
-  public static String state(PauseState state, String program) {
-    if (!state.stuckLimits().isEmpty()) {
-      return stuck(state.stuckLimits(), program);
+  public static String describePauseState(PauseState state, String program) {
+    if (!state.quotasNotReverted().isEmpty()) {
+      return stuck(state.quotasNotReverted(), program);
     }
-    if (!state.openedLimits().isEmpty()) {
+    if (!state.quotasLeftUnlimited().isEmpty()) {
       return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
-          + state.openedLimits().stream()
+          + state.quotasLeftUnlimited().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());
     }
@@ -81,7 +81,7 @@ public final class StageTexts {
       case PAUSE_ENDED -> "The pause of client requests has ended.";
       case MAY_BE_PAUSED ->
           "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
-              + END;
+              + END_PAUSE_COMMAND;
     };
   }
 
@@ -89,7 +89,10 @@ public final class StageTexts {
   private static String stuck(List<String> paths, String program) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
-            .formatted(Printable.line(String.join(", ", paths)), RateLimits.CONFIG, END);
+            .formatted(
+                Printable.escapeLine(String.join(", ", paths)),
+                RateLimits.CONFIG,
+                END_PAUSE_COMMAND);
     String deletions =
         paths.stream()
             .filter(path -> !path.equals(RateLimits.CONFIG))
@@ -103,7 +106,7 @@ public final class StageTexts {
             + deletions;
   }
 
-  public static String sealable(SealableNamespace namespace) {
+  public static String selfSealedNamespacesWarning(SelfSealedNamespace namespace) {
     String arguments =
         (namespace.parent().isEmpty()
                 ? ""
@@ -115,8 +118,8 @@ public final class StageTexts {
       bao namespace unseal %s\
     """
         .formatted(
-            Printable.line(String.join(", ", namespace.children())),
-            Printable.line(namespace.path()),
+            Printable.escapeLine(String.join(", ", namespace.children())),
+            Printable.escapeLine(namespace.path()),
             arguments,
             arguments);
   }

@@ -30,9 +30,9 @@ public final class StateDirectory {
     if (state.startsWith("/")) {
       return List.of(Path.of(state, NAME));
     }
-    Path home = context.file("~/").toAbsolutePath();
+    Path home = context.resolveFile("~/").toAbsolutePath();
     Optional<Path> inOwnHome =
-        HomeDirectory.inPasswd()
+        HomeDirectory.fromPasswd()
             .filter(_ -> isRootInAnotherUsersHome(home))
             .map(own -> own.resolve(IN_HOME))
             .filter(StateDirectory::canBeCreated);
@@ -48,7 +48,7 @@ public final class StateDirectory {
     Files.createDirectories(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    DiskSync.ancestorsOf(directory);
+    DiskSync.syncAncestorsOf(directory);
     return directory;
   }
 

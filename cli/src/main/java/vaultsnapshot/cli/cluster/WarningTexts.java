@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
@@ -30,12 +30,12 @@ public final class WarningTexts {
   public static String risk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
-          Printable.line(
+          Printable.escapeLine(
               ("The snapshot contains data written by %s, but this cluster runs the older"
                       + " %s. An older version can misread or corrupt newer data.")
                   .formatted(snapshot, server));
       case TargetWarning.MixedVersions(List<ServerVersion> versions) ->
-          Printable.line(
+          Printable.escapeLine(
               "The nodes run different versions %s, so a restart can make an upgraded node active. After it has migrated the data, a rollback needs a snapshot."
                   .formatted(
                       versions.stream()
@@ -43,16 +43,16 @@ public final class WarningTexts {
                           .sorted()
                           .collect(Collectors.joining(", ", "(", ")"))));
       case TargetWarning.UntestedServer(ServerVersion server) ->
-          untested("This cluster runs", server);
+          untestedVersionWarning("This cluster runs", server);
       case TargetWarning.UntestedSnapshot(ServerVersion snapshot) ->
-          untested("The snapshot comes from", snapshot);
+          untestedVersionWarning("The snapshot comes from", snapshot);
       case TargetWarning.LargeMountTable(int bytes, Optional<Long> limit) ->
           "The snapshot's mount table (%,d bytes) may be too large for this cluster, because Vault limits a storage entry to %s. After the restore, the cluster could fail to start, or refuse new mounts."
               .formatted(bytes, limit.map("%,d bytes"::formatted).orElse("1 MiB by default"));
       case TargetWarning.OldKeyVersion(String keyId, String _) ->
           ("This snapshot needs an old version of the seal's key (%s). If that version is"
                   + " disabled, the cluster will stay sealed after its next restart.")
-              .formatted(Printable.line(keyId));
+              .formatted(Printable.escapeLine(keyId));
       case TargetWarning.SlowUpload(long bytes, Duration time, Optional<Duration> timeout) ->
           "The upload may time out: sending the snapshot (%s) from this machine takes about %d s, and the listener's http_read_timeout is %s. After a timeout, the cluster keeps its current data."
               .formatted(
@@ -67,7 +67,7 @@ public final class WarningTexts {
       case TargetWarning.LostAuditDevices(List<String> devices) ->
           "These audit devices aren't in the snapshot, so they stop logging until you enable them again: "
               + String.join(", ", devices);
-      case TargetWarning.HeldSourceKeys _ ->
+      case TargetWarning.OnceHadSourceKeys _ ->
           "Until this restore, this cluster had the source's encryption keys. Its disks and its earlier snapshots can still reveal them.";
       case TargetWarning.SharedSealKey _ ->
           "This cluster and the source have the same seal key, so whoever controls the copy can decrypt and forge the source's snapshots.";
@@ -79,19 +79,19 @@ public final class WarningTexts {
           ("The snapshot and this cluster have different non-voters, so these nodes may"
                   + " gain or lose voter status: %s. After the restore, check 'bao operator raft"
                   + " list-peers', and fix their status with 'demote' or 'promote'.")
-              .formatted(Printable.line(String.join(", ", nodeIds)));
+              .formatted(Printable.escapeLine(String.join(", ", nodeIds)));
     };
   }
 
   /** Returns the rows that list what won't work as it did in the source cluster. */
-  public static String report(RewriteReport report, Folding folding) {
-    return row("Security", report.wider(), folding)
-        + row("Skipped", report.leftOut(), folding)
-        + row("To do", report.tasks(), folding);
+  public static String report(RewriteReport report, ListLimit listLimit) {
+    return row("Security", report.widenedAccess(), listLimit)
+        + row("Skipped", report.leftOut(), listLimit)
+        + row("To do", report.manualSteps(), listLimit);
   }
 
-  private static String untested(String subject, ServerVersion version) {
-    return Printable.line(
+  private static String untestedVersionWarning(String subject, ServerVersion version) {
+    return Printable.escapeLine(
         ("%s %s, but this release of the CLI was tested only up to %s. Newer servers"
                 + " may use a different storage format.")
             .formatted(subject, version, TestedVersions.newestFor(version)));
@@ -110,7 +110,7 @@ public final class WarningTexts {
               .formatted(2L * table.bytes());
       case TargetWarning.OldKeyVersion old ->
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
-              + Printable.line(old.reason());
+              + Printable.escapeLine(old.reason());
       case TargetWarning.SlowUpload _ ->
           "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
       case TargetWarning.UnmeasuredUpload _ ->
@@ -119,7 +119,7 @@ public final class WarningTexts {
           "To keep the current ones, let the CLI use the seal's key: see docs/recover/keys.md#recovery-keys-after-a-restore";
       case TargetWarning.LostAuditDevices _ ->
           "Before you confirm, note their options, which 'audit list -detailed' shows.";
-      case TargetWarning.HeldSourceKeys _ ->
+      case TargetWarning.OnceHadSourceKeys _ ->
           "If it is a copy from a release before 0.10, follow the first steps in docs/operate/upgrade-steps.md#upgrading-to-010";
       case TargetWarning.SharedSealKey _ ->
           "To prevent this, initialize the copy with a seal key of its own.";

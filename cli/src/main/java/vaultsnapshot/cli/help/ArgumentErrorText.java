@@ -22,7 +22,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
  */
 public record ArgumentErrorText(List<String> arguments, ParameterException failure) {
   private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
-  private static final String NEVER =
+  private static final String SECRET_ARGUMENT_WARNING =
       "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";
 
   /** Maps other tools' command and option names to ours, for "Did you mean" suggestions. */
@@ -70,11 +70,11 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     if (commandNames().isEmpty()) {
       return ("%s is unexpected: too many arguments for '%s'. It isn't shown, because it may"
               + " be a secret. %s")
-          .formatted(position(argument), command().name(), NEVER);
+          .formatted(position(argument), command().name(), SECRET_ARGUMENT_WARNING);
     }
     if (!SHORT_WORD.matcher(argument).matches()) {
       return "%s isn't a command. It isn't shown, because it may be a secret. %s"
-          .formatted(position(argument), NEVER);
+          .formatted(position(argument), SECRET_ARGUMENT_WARNING);
     }
     return "Unknown command '%s'.%s".formatted(argument, suggest(argument, commandNames()));
   }
@@ -89,10 +89,11 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
       return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
-          .formatted(position(argument), NEVER);
+          .formatted(position(argument), SECRET_ARGUMENT_WARNING);
     }
     if (word.matches(".*(token|password|secret|key)") && suggestion.isEmpty()) {
-      suggestion = " Tokens come from VAULT_TOKEN, and keys from standard input. " + NEVER;
+      suggestion =
+          " Tokens come from VAULT_TOKEN, and keys from standard input. " + SECRET_ARGUMENT_WARNING;
     }
     return "Unknown option '%s'.%s".formatted(name, suggestion);
   }

@@ -79,7 +79,7 @@ final class HistoryTable {
   private String text() {
     return ((shown == 0 ? "" : table.text())
             + "\n"
-            + (hidden == 0 ? "" : IntervalSummary.ofHidden(hidden, shown > 0)))
+            + (hidden == 0 ? "" : IntervalSummary.describeHiddenIntervals(hidden, shown > 0)))
         .strip();
   }
 }

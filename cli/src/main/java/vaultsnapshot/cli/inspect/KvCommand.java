@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.cli.options.SnapshotOption;
+import vaultsnapshot.cli.options.SnapshotReadOptions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
-import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
+import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */
 @Command(
@@ -52,7 +52,7 @@ public record KvCommand(CommandContext context) {
       },
       description = "List secrets with their latest version and its timestamp.")
   int list(
-      @Mixin SnapshotOption snapshot,
+      @Mixin SnapshotReadOptions snapshot,
       @Parameters(
               paramLabel = "PATH",
               arity = "0..1",
@@ -74,7 +74,7 @@ public record KvCommand(CommandContext context) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
                 .formatted(
-                    folder.isEmpty() ? "" : " at " + folder, snapshot.hintAtOthers(context)));
+                    folder.isEmpty() ? "" : " at " + folder, snapshot.otherToolsHint(context)));
       }
     }
     return ExitCode.SUCCESS;
@@ -105,24 +105,24 @@ public record KvCommand(CommandContext context) {
    * {@code prefix}.
    */
   private KvSecrets secrets(OpenSnapshot snapshot, String prefix) throws IOException {
-    return new KvSecrets(snapshot.namespace(SecretPath.strip(base() + prefix)));
+    return new KvSecrets(snapshot.namespace(SecretPath.strip(userNamespacePrefix() + prefix)));
   }
 
-  private String base() {
-    return FullPath.prefixOf(context.namespace());
+  private String userNamespacePrefix() {
+    return FullPath.namespacePrefix(context.namespace());
   }
 
   private void noteOtherNamespaces(OpenSnapshot snapshot, String prefix) throws IOException {
-    String listed = base() + prefix;
+    String listed = userNamespacePrefix() + prefix;
     List<String> below =
         snapshot.namespaces().stream()
             .filter(path -> path.startsWith(listed) && !path.equals(listed))
-            .map(path -> path.substring(base().length()))
+            .map(path -> path.substring(userNamespacePrefix().length()))
             .toList();
     if (!below.isEmpty()) {
-      context.note(
+      context.inform(
           "To list secrets in another namespace, prefix the path with one of these: "
-              + Printable.line(String.join(", ", below)));
+              + Printable.escapeLine(String.join(", ", below)));
     }
   }
 
@@ -135,7 +135,7 @@ public record KvCommand(CommandContext context) {
       },
       description = "Print a secret in the format of 'vault kv get'.")
   int get(
-      @Mixin SnapshotOption snapshot,
+      @Mixin SnapshotReadOptions snapshot,
       @Parameters(
               paramLabel = "PATH",
               converter = SecretPath.class,
@@ -166,21 +166,21 @@ public record KvCommand(CommandContext context) {
       if (path.equals(prefix)) {
         throw new ExplainedException(
             "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
-                .formatted(Printable.line(path)));
+                .formatted(Printable.escapeLine(path)));
       }
       KvSecret secret;
       try {
         secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       } catch (MissingFromSnapshotException missing) {
         String message =
-            TypedPaths.advice(opened, context.namespace(), path)
+            PathCorrections.advice(opened, context.namespace(), path)
                 .map(advice ->
-                    "%s isn't in this snapshot. %s".formatted(Printable.line(path), advice))
+                    "%s isn't in this snapshot. %s".formatted(Printable.escapeLine(path), advice))
                 .orElse(missing.getMessage());
-        throw new ExplainedException(message + snapshot.hintAtOthers(context), missing);
+        throw new ExplainedException(message + snapshot.otherToolsHint(context), missing);
       }
       if (secret.isDeleted()) {
-        context.note(
+        context.inform(
             "This version was deleted before the snapshot was taken. The snapshot still contains its data, because the version wasn't destroyed.");
       }
       if (field.isPresent()) {
@@ -221,12 +221,14 @@ public record KvCommand(CommandContext context) {
       throw new ExplainedException(
           "%s has no field '%s'. Its fields are: %s"
               .formatted(
-                  secret.path(), name, Printable.line(String.join(", ", secret.data().keySet()))));
+                  secret.path(),
+                  name,
+                  Printable.escapeLine(String.join(", ", secret.data().keySet()))));
     }
     String value = text(secret.data().get(name)) + "\n";
     // Escape control characters only on a terminal, which would interpret them. Programs need the
     // exact value.
-    String shown = SafeOutput.isTerminal() ? Printable.lines(value) : value;
+    String shown = SafeOutput.isStdoutTerminal() ? Printable.escapeKeepingLineBreaks(value) : value;
     context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
   }
 

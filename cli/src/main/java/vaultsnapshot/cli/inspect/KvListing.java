@@ -50,7 +50,7 @@ final class KvListing {
       context.out().print(line("VERSION", "CREATED", "PATH"));
       isEmpty = false;
     }
-    String path = Printable.line(prefix + secret.path());
+    String path = Printable.escapeLine(prefix + secret.path());
     String text =
         secret
             .newest()
@@ -97,7 +97,7 @@ final class KvListing {
     printBatch();
     if (deleted > 0) {
       firstDeleted.sort(null);
-      context.note(
+      context.inform(
           "In this snapshot, the newest version of these secrets is deleted, destroyed or missing: "
               + String.join(", ", firstDeleted)
               + (deleted > NAMED_DELETED

@@ -26,7 +26,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.server.InstalledServer;
 import vaultsnapshot.recovery.server.ServerVariables;
@@ -97,7 +97,7 @@ public final class OpenCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     splitWords();
     if (record) {
-      RestoreTestRecord test = RestoreTestRecord.forSnapshot(context, argument);
+      RestoreTestRecorder test = RestoreTestRecorder.forSnapshot(context, argument);
       return test.run(() -> openAndRun(Optional.of(test)), this::report);
     }
     return openAndRun(Optional.empty());
@@ -115,7 +115,7 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  private int openAndRun(Optional<RestoreTestRecord> test)
+  private int openAndRun(Optional<RestoreTestRecorder> test)
       throws IOException, InterruptedException {
     requireProgram();
     try (TemporaryServer server = open(test)) {
@@ -164,15 +164,17 @@ public final class OpenCommand implements Callable<Integer> {
     return context.variables().getOrDefault("PATH", "");
   }
 
-  private TemporaryServer open(Optional<RestoreTestRecord> test)
+  private TemporaryServer open(Optional<RestoreTestRecorder> test)
       throws IOException, InterruptedException {
-    Instant deadline = Deadlines.transfer();
+    Instant deadline = Deadlines.forTransfer();
     try (SelectedSnapshot selected =
         SnapshotSelector.select(
             context,
             argument,
-            record ? SnapshotSelector.Doubt.FAILS : SnapshotSelector.Doubt.WARNS)) {
-      context.note("Snapshot: " + selected.location());
+            record
+                ? SnapshotSelector.OnUnreadableMatch.FAILS
+                : SnapshotSelector.OnUnreadableMatch.WARNS)) {
+      context.inform("Snapshot: " + selected.location());
       if (record && !maxAge.isGiven()) {
         warnIfOld(selected);
       }
@@ -182,17 +184,17 @@ public final class OpenCommand implements Callable<Integer> {
       ServerVersion version =
           SnapshotOrigin.readBeginning(selected.openArchive(deadline))
               .newestVersion()
-              .reporting(reported);
+              .withReportedVersion(reported);
       InstalledServer program = InstalledServer.find(path(), version);
-      context.note("Server:   %s, %s".formatted(program.version(), program.program()));
-      if (program.version().openBao() != version.openBao()) {
+      context.inform("Server:   %s, %s".formatted(program.version(), program.program()));
+      if (program.version().isOpenBao() != version.isOpenBao()) {
         context.warn(
             "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
-                .formatted(version, version.openBao() ? "bao" : "vault", program.version()));
+                .formatted(version, version.isOpenBao() ? "bao" : "vault", program.version()));
       }
       test.ifPresent(running -> running.noteServer(program));
-      try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
-          OpenSnapshot source = spareKey.open(context, file.orderedAtSelection())) {
+      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, watched);
+          OpenSnapshot source = spareKey.open(context, file.postponeRaftIndexCheckIfExternal())) {
         // Decrypt every storage record to find damage. The temporary server gets no leases and
         // reads few records, so a successful start proves little.
         RecordCheck records = RecordCheck.of(source);
@@ -201,17 +203,17 @@ public final class OpenCommand implements Callable<Integer> {
         } else if (!records.damaged().isEmpty()) {
           context.warn(DamageWarning.ofSnapshot(file.location(), records.damaged()));
         }
-        context.note("Starting a temporary server.");
-        TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
+        context.inform("Starting a temporary server.");
+        TemporaryServer server = TemporaryServer.start(program, context.temporaryDirectory());
         try {
-          context.note("Waiting until the server has loaded the snapshot.");
+          context.inform("Waiting until the server has loaded the snapshot.");
           RewriteReport report =
-              server.load(source, ServerVersion.of(source).reporting(reported), deadline);
-          WarningTexts.report(report, Folding.NONE).lines().forEach(context::note);
-          context.note(
+              server.load(source, ServerVersion.of(source).withReportedVersion(reported), deadline);
+          WarningTexts.report(report, ListLimit.NONE).lines().forEach(context::inform);
+          context.inform(
               "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
-          context.note(
+          context.inform(
               selected.title()
                   + time
                   + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
@@ -241,7 +243,7 @@ public final class OpenCommand implements Callable<Integer> {
   /** Shows how to use the server, and waits for Ctrl-C. */
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
     context.printData(new ServerVariables(server).exports(context.variables()));
-    if (server.hasWebPage(Deadlines.lookUp())) {
+    if (server.hasWebUi(Deadlines.forLookup())) {
       context.print("Web UI: " + server.address() + "/ui");
     }
     context.print("Press Ctrl-C to stop the server and delete its data.");

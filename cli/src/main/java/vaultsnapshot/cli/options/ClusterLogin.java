@@ -38,14 +38,14 @@ public final class ClusterLogin {
   /** Creates a retrying client that sends at most {@code parallelism} data requests at once. */
   public static VaultClient connectWithRetries(CommandContext context, int parallelism)
       throws InvalidInputException {
-    VaultClient vault = new VaultClient(settings(context), parallelism, Deadlines.transfer());
+    VaultClient vault = new VaultClient(settings(context), parallelism, Deadlines.forTransfer());
     Secret token = token(context);
     Runnable note =
         () ->
-            context.note(
+            context.inform(
                 "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
                     .formatted(QUOTA_WAIT.toSeconds()));
-    return vault.with(
+    return vault.withRateLimitWait(
         new RateLimitWait(QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), note));
   }
 
@@ -67,7 +67,7 @@ public final class ClusterLogin {
 
   /** Validates the Vault environment variables and creates a client, which the caller closes. */
   public static VaultClient connect(CommandContext context) throws InvalidInputException {
-    return new VaultClient(settings(context), Deadlines.transfer());
+    return new VaultClient(settings(context), Deadlines.forTransfer());
   }
 
   private static VaultSettings settings(CommandContext context) throws InvalidInputException {
@@ -95,7 +95,7 @@ public final class ClusterLogin {
     return ElectionWait.REAL_TIME.forCommand(
         search,
         () ->
-            context.note(
+            context.inform(
                 "The cluster seems to have no leader. Waiting up to %d s for an election."
                     .formatted(ElectionWait.COMMAND_LIMIT.toSeconds())));
   }

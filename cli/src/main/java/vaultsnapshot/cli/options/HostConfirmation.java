@@ -28,8 +28,8 @@ public final class HostConfirmation {
       Optional<String> otherName)
       throws IOException, InterruptedException {
     String hostName = target.hostNames().getFirst();
-    if (confirmed.isEmpty() && !context.terminal()) {
-      throw refused(
+    if (confirmed.isEmpty() && !context.isInteractive()) {
+      throw refusal(
           "--confirm is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
               .formatted(purpose, Printable.shellWord(hostName)));
     }
@@ -44,16 +44,16 @@ public final class HostConfirmation {
   public static void requireOneOf(List<String> hostNames, String answer)
       throws InvalidInputException {
     if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
-      throw wrongName(hostNames);
+      throw wrongNameError(hostNames);
     }
   }
 
   /** The message omits the answer, because the user may have pasted an unseal key. */
-  public static InvalidInputException wrongName(List<String> hostNames) {
-    return refused("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
+  public static InvalidInputException wrongNameError(List<String> hostNames) {
+    return refusal("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
   }
 
-  public static InvalidInputException refused(String problem) {
+  public static InvalidInputException refusal(String problem) {
     return new InvalidInputException(problem + ". The cluster was not changed.");
   }
 }

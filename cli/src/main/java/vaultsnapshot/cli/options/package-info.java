@@ -1,6 +1,6 @@
 /**
- * Options and prompts that several commands share. {@code SnapshotOption} selects a snapshot, and
- * {@code ClusterLogin} connects to the cluster.
+ * Options and prompts that several commands share. {@code SnapshotReadOptions} selects a snapshot,
+ * and {@code ClusterLogin} connects to the cluster.
  */
 @NullMarked
 package vaultsnapshot.cli.options;

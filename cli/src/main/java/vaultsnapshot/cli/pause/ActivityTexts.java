@@ -14,7 +14,7 @@ final class ActivityTexts {
    * Returns the message that lists the writes and running requests that made an attempt at a pause
    * fail.
    */
-  static String disturbance(Activity activity) {
+  static String describeDisturbance(Activity activity) {
     return "Vault may have changed data although clients were blocked:" + list(activity);
   }
 
@@ -22,27 +22,28 @@ final class ActivityTexts {
    * Returns warnings about the concurrent writes and lease revocations that the pause's restore may
    * have reverted.
    */
-  static List<String> takenBack(Activity activity) {
+  static List<String> overwrittenWriteWarnings(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {
       lines.add("The recovery may have overwritten these concurrent writes:" + list(activity));
     }
-    if (!activity.revoking().isEmpty()) {
+    if (!activity.enginesWithExpiries().isEmpty()) {
       lines.add(
           "Some leases of %s expired during the recovery, so Vault will try to revoke them a second time. This is usually harmless. If a revocation fails because the database user is already gone, remove the lease with 'vault lease revoke -force -prefix LEASE_ID'."
-              .formatted(Printable.line(String.join(", ", activity.revoking()))));
+              .formatted(Printable.escapeLine(String.join(", ", activity.enginesWithExpiries()))));
     }
     return lines;
   }
 
   private static String list(Activity activity) {
     List<String> items = new ArrayList<>(activity.writes());
-    activity.requests().forEach(request -> items.add(request + " (still running)"));
+    activity.inFlightRequests().forEach(request -> items.add(request + " (still running)"));
     if (activity.unknownWrites() != 0) {
       items.add(
           Amounts.count(activity.unknownWrites(), "write")
               + " to Vault's storage, by a client or by an expiring token or lease");
     }
-    return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
+    return String.join(
+        "", items.stream().map(item -> "\n  " + Printable.escapeLine(item)).toList());
   }
 }

@@ -32,7 +32,7 @@ import vaultsnapshot.vault.VaultVariables;
     description =
         "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. This command shows who started that run and when, lists the quotas to reset, and resets them after you confirm. Requires VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
-  private static final String WAY_OUT =
+  private static final String RATE_LIMITED_ADVICE =
       """
       Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
       1. Go to a machine that hasn't contacted Vault since the downtime began. If there is none, restart the Vault node.
@@ -41,7 +41,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       3. Run 'vault-snapshot end-pause' again.
       If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
       """
-          .formatted(ClientPause.ADDED_LIMIT);
+          .formatted(ClientPause.ADDED_QUOTA_PATH);
 
   private static final String LOGIN =
       "A pause rejects logins too (HTTP 429), except for the first request from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
@@ -73,7 +73,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         if (!isLimited(vault)) {
           throw failure;
         }
-        context.fail(WAY_OUT);
+        context.printError(RATE_LIMITED_ADVICE);
         return ExitCode.FAILED;
       }
     }
@@ -89,7 +89,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     }
     context.print(
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
-            .formatted(api.node(), pause.get().by(), pause.get().since()));
+            .formatted(api.node(), pause.get().startedBy(), pause.get().since()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)
         .map(EndPauseCommand::describe)
@@ -101,21 +101,21 @@ public final class EndPauseCommand implements Callable<Integer> {
 
     boolean openBao = api.isOpenBao();
     PauseState state = pause.get().end(api);
-    context.print(StageTexts.state(state, openBao ? "bao" : "vault"));
-    if (pause.get().own().isEmpty()) {
-      context.print(recoverQuotas());
+    context.print(StageTexts.describePauseState(state, openBao ? "bao" : "vault"));
+    if (pause.get().originalQuotas().isEmpty()) {
+      context.print(quotaRecoveryAdvice());
     }
     context.print(
         (openBao
                 ? "Restart and unseal the standbys now, one at a time, so that they don't serve stale data. "
                 : "")
             + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with the same snapshots and --dry-run: it lists any changes that are still needed.");
-    return state.mayBePaused() || !state.openedLimits().isEmpty()
+    return state.mayBePaused() || !state.quotasLeftUnlimited().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;
   }
 
-  private String recoverQuotas() {
+  private String quotaRecoveryAdvice() {
     return """
     Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:%s
     This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
@@ -138,7 +138,7 @@ public final class EndPauseCommand implements Callable<Integer> {
                       .formatted(step.body().get("rate"), step.body().get("interval"))
                   : "reset the exempt paths";
         };
-    return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.line(change));
+    return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.escapeLine(change));
   }
 
   /**
@@ -148,7 +148,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     for (URI address : vault.addresses()) {
       try {
         if (DataApi.of(vault, address, ClusterLogin.token(context), "")
-                .answerTo(ClientPause.ADDED_LIMIT)
+                .readRaw(ClientPause.ADDED_QUOTA_PATH)
                 .status()
             == 429) {
           return true;

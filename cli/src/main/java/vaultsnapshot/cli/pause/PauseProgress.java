@@ -10,10 +10,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.pause.Activity;
 import vaultsnapshot.recovery.pause.PauseListener;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 
 /** Shows what happens while the clients are paused. */
 public final class PauseProgress implements PauseListener {
@@ -27,19 +27,19 @@ public final class PauseProgress implements PauseListener {
   }
 
   /** Returns the progress message for a stage of the pause. */
-  public static String text(Stage stage) {
+  public static String text(RestoreStage stage) {
     return switch (stage) {
       // Avoid the word "Restoring", which would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
       case REPEATING ->
           "Starting the recovery over, because continuing would overwrite these writes.";
-      default -> StageTexts.stage(stage);
+      default -> StageTexts.describeStage(stage);
     };
   }
 
   @Override
-  public void reached(Stage stage) {
+  public void onStage(RestoreStage stage) {
     TextKind kind =
         switch (stage) {
           case SENDING, APPLYING, ENDING_PAUSE -> TextKind.PROGRESS;
@@ -49,31 +49,31 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
-  public void unguarded() {
-    context.warn(StageTexts.UNGUARDED);
+  public void onDeadlockGuardUnavailable() {
+    context.warn(StageTexts.NO_DEADLOCK_GUARD);
   }
 
   @Override
-  public void waitsFor(List<String> requests) {
+  public void onWaitingForRequests(List<String> requests) {
     context.print(
         "Waiting up to %d s for these in-flight requests to finish: %s"
-            .formatted(RunningRequests.LIMIT.toSeconds(), String.join(", ", requests)));
+            .formatted(InFlightRequests.MAX_WAIT.toSeconds(), String.join(", ", requests)));
   }
 
   @Override
-  public void postponed(Duration time) {
+  public void onPostponed(Duration time) {
     context.print(
         "Waiting %s for upcoming password rotations and lease expirations to finish. The downtime hasn't started yet."
             .formatted(PlanRenderer.duration(time)));
   }
 
   @Override
-  public void disturbedBy(Activity activity) {
-    context.print(ActivityTexts.disturbance(activity));
+  public void onAttemptAborted(Activity activity) {
+    context.print(ActivityTexts.describeDisturbance(activity));
   }
 
   @Override
-  public synchronized void pausedFor(Duration time) {
+  public synchronized void onPausedFor(Duration time) {
     if (time.minus(shown).compareTo(INTERVAL) >= 0) {
       shown = time;
       context.print(
@@ -82,15 +82,15 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
-  public void cannotEndYet(Optional<Exception> first, IOException reason) {
+  public void onCannotEndYet(Optional<Exception> first, IOException reason) {
     first
         .filter(IOException.class::isInstance)
-        .ifPresent(failure -> context.note(Failures.message(failure)));
-    context.note(Failures.message(reason));
+        .ifPresent(failure -> context.inform(Failures.message(failure)));
+    context.inform(Failures.message(reason));
     if (reason instanceof VaultException.PermissionDenied) {
       context.warn(StageTexts.END_DENIED);
     } else {
-      reached(Stage.WAITING_FOR_NODE);
+      onStage(RestoreStage.WAITING_FOR_NODE);
     }
   }
 }

@@ -30,7 +30,7 @@ public final class PauseReport implements PauseRunner.Listener {
    */
   private boolean isLastResortSaved;
 
-  private Optional<Path> unofferedBackup = Optional.empty();
+  private Optional<Path> backupAwaitingAdvice = Optional.empty();
 
   public PauseReport(CommandContext context, PausePlan plan, RunRecord runRecord) {
     this.context = context;
@@ -46,21 +46,21 @@ public final class PauseReport implements PauseRunner.Listener {
    */
   public Path createBackupFile(BiPredicate<Path, String> saveAdvice) throws IOException {
     Path backup = SafetyBackup.createFile(context);
-    runRecord.keepBeside(backup);
+    runRecord.saveBeside(backup);
     isLastResortSaved = saveAdvice.test(backup, lastResort(backup));
     return backup;
   }
 
   /** Says how to restore the pause's backup, unless there is none, or that was already said. */
-  public void offerLastResort() {
-    unofferedBackup.map(this::lastResort).ifPresent(context::print);
-    unofferedBackup = Optional.empty();
+  public void suggestRestoringBackup() {
+    backupAwaitingAdvice.map(this::lastResort).ifPresent(context::print);
+    backupAwaitingAdvice = Optional.empty();
   }
 
   private String lastResort(Path backup) {
     return "The CLI backed up the cluster before the recovery. As a last resort, you can restore that backup, which discards all later writes:"
         + CommandRenderer.of(context)
-            .at(plan.target().addressForCommands())
+            .withAddress(plan.target().addressForCommands())
             .line("restore", backup.toString());
   }
 
@@ -70,10 +70,10 @@ public final class PauseReport implements PauseRunner.Listener {
   }
 
   @Override
-  public void ended(PauseResult result) {
-    String state = PauseTexts.end(result, plan.target().program());
+  public void onEnded(PauseResult result) {
+    String state = PauseTexts.describeEnd(result, plan.target().cliProgram());
     if (result.pause().mayBePaused()) {
-      context.note(state);
+      context.inform(state);
     } else {
       context.print(state);
     }
@@ -86,34 +86,35 @@ public final class PauseReport implements PauseRunner.Listener {
 
   @Override
   public void keptBackup(Path backup, PauseResult result) {
-    unofferedBackup = Optional.of(backup);
+    backupAwaitingAdvice = Optional.of(backup);
     if (!isLastResortSaved || result.failure().isPresent()) {
-      offerLastResort();
+      suggestRestoringBackup();
     }
     if (result.failure().isPresent()) {
-      context.note(StageTexts.effect(result.effect()));
+      context.inform(StageTexts.describeEffect(result.effect()));
     }
   }
 
   @Override
-  public void checking() {
+  public void onChecking() {
     context.print(TextKind.PROGRESS, "The data is written. Checking that Vault can read it.");
   }
 
   @Override
-  public void checked(PauseCheck check, PauseResult result) {
-    PauseTexts.unread(check.unread()).ifPresent(context::note);
-    check.standbys().forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
-    PauseTexts.restarts(plan).ifPresent(context::note);
-    plan.sealable().forEach(namespace -> context.note(StageTexts.sealable(namespace)));
-    ActivityTexts.takenBack(result.activity()).forEach(context::print);
+  public void onChecked(PauseCheck check, PauseResult result) {
+    PauseTexts.unreadableWarning(check.unreadablePaths()).ifPresent(context::inform);
+    check.standbys().forEach(node -> context.inform(PauseTexts.standbyAdvice(plan.target(), node)));
+    PauseTexts.restartNotice(plan).ifPresent(context::inform);
+    plan.selfSealedNamespaces()
+        .forEach(namespace -> context.inform(StageTexts.selfSealedNamespacesWarning(namespace)));
+    ActivityTexts.overwrittenWriteWarnings(result.activity()).forEach(context::print);
   }
 
   @Override
   public void stoppedEarly() {
-    offerLastResort();
-    PauseTexts.unfinished(plan).forEach(context::note);
-    context.note(
+    suggestRestoringBackup();
+    PauseTexts.remainingSteps(plan).forEach(context::inform);
+    context.inform(
         "This command stopped before it finished. Once the cluster responds, run it again to complete the remaining steps.");
   }
 }

@@ -7,13 +7,13 @@ import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 
@@ -30,11 +30,11 @@ public final class PauseTexts {
     List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
-          Printable.line(
+          Printable.escapeLine(
               "The active node will reopen its audit devices during the downtime, and seals itself if that fails. Before you continue, check that these devices work: "
                   + String.join(", ", plan.auditDevices())));
     }
-    if (!plan.seesRequests()) {
+    if (!plan.canListInFlightRequests()) {
       lines.add(
           "Warning: The recovery could overwrite a client write that is still in progress when the downtime starts. The CLI normally waits for such writes, but can't list them. To fix this, give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later).");
     }
@@ -43,9 +43,10 @@ public final class PauseTexts {
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
     plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
-    plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
-    restarts(plan).ifPresent(lines::add);
-    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    plan.unavailableStandbys().forEach(node -> lines.add(standbyAdvice(plan.target(), node)));
+    restartNotice(plan).ifPresent(lines::add);
+    plan.selfSealedNamespaces()
+        .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
     return new PlanReport.Downtime(
         plan.schedule().expectedLength().plusMillis(500).toSeconds(), lines);
   }
@@ -54,8 +55,8 @@ public final class PauseTexts {
    * Returns a message that says whether clients are still blocked, or else how long the pause
    * lasted.
    */
-  static String end(PauseResult result, String program) {
-    String state = StageTexts.state(result.pause(), program);
+  static String describeEnd(PauseResult result, String program) {
+    String state = StageTexts.describePauseState(result.pause(), program);
     if (result.pause().clients() != PauseState.Clients.PAUSE_ENDED
         || result.pause().mayBePaused()) {
       return state;
@@ -64,14 +65,14 @@ public final class PauseTexts {
   }
 
   /** Returns a notice about the standbys that keep stale cached items until they are restarted. */
-  static Optional<String> restarts(PausePlan plan) {
+  static Optional<String> restartNotice(PausePlan plan) {
     return Optional.of(plan.cachedItems())
         .filter(items -> !items.isEmpty())
         .map(items ->
-            Printable.line(
+            Printable.escapeLine(
                 "Until they restart, the standbys keep an outdated copy of %s. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
                     .formatted(
-                        Problems.firstOf(items, ", "),
+                        InputProblems.joinFirstTen(items, ", "),
                         String.join(", ", plan.target().standbys().keySet()))));
   }
 
@@ -79,27 +80,28 @@ public final class PauseTexts {
    * Returns advice on the steps that follow a pause's restore, such as restarting standbys. It is
    * for a command that stopped early and may have skipped those steps.
    */
-  static List<String> unfinished(PausePlan plan) {
+  static List<String> remainingSteps(PausePlan plan) {
     List<String> lines = new ArrayList<>();
-    if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
+    if (plan.items().stream().anyMatch(PauseItem::needsUnlockOrRotation)) {
       lines.add(
           "Failed logins may have locked out the recovered users and roles, so check sys/locked-users after the recovery. Also rotate any recovered static roles, because their passwords may be outdated.");
     }
-    if (plan.hasReadingStandbys()) {
+    if (plan.standbysServeReads()) {
       lines.add(
           "Once the cluster responds, restart and unseal these standbys, one at a time, so that they don't serve outdated data: "
-              + Printable.line(String.join(", ", plan.target().standbys().keySet())));
+              + Printable.escapeLine(String.join(", ", plan.target().standbys().keySet())));
     }
-    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    plan.selfSealedNamespaces()
+        .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
     return lines;
   }
 
   /** Returns a warning about the items that couldn't be read back, naming the first one. */
-  static Optional<String> unread(List<String> paths) {
+  static Optional<String> unreadableWarning(List<String> paths) {
     return paths.stream()
         .findFirst()
         .map(first ->
-            Printable.line(
+            Printable.escapeLine(
                 "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
                     .formatted(
                         paths.size() == 1
@@ -109,15 +111,15 @@ public final class PauseTexts {
   }
 
   /** Returns advice for a standby that is unreachable or doesn't serve the recovered data. */
-  static String standby(TargetCluster target, Standbys.Problem problem) {
-    if (problem.answers()) {
+  static String standbyAdvice(TargetCluster target, Standbys.StandbyProblem problem) {
+    if (problem.responds()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }
     return "The node %s is down, sealed or unreachable from this machine, so it can't be checked for the recovered data. %s"
         .formatted(
             problem.node(),
-            target.openBao()
+            target.isOpenBao()
                 ? "After the recovery, make sure that it is running and has caught up with the leader. Then restart and unseal it to clear its caches, even if you have just started it. Until then, it may reject requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");
   }

@@ -40,7 +40,7 @@ public final class RunRecord implements AutoCloseable {
 
   private Optional<PlanReport> report = Optional.empty();
   private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
-  private JsonObject run = new JsonObject();
+  private JsonObject runMetadata = new JsonObject();
   private Optional<Path> file = Optional.empty();
   private final List<PlanRunner> runners = new ArrayList<>();
 
@@ -62,7 +62,7 @@ public final class RunRecord implements AutoCloseable {
     return operation;
   }
 
-  public void planned(PlanReport plan) {
+  public void recordPlan(PlanReport plan) {
     report = Optional.of(plan);
   }
 
@@ -72,7 +72,7 @@ public final class RunRecord implements AutoCloseable {
   }
 
   public void start(TokenStatus token) {
-    run =
+    runMetadata =
         Json.of(
             "user",
             System.getProperty("user.name", ""),
@@ -87,15 +87,15 @@ public final class RunRecord implements AutoCloseable {
 
   /** Returns whether a plan was approved, so that the command may have written to the cluster. */
   public boolean hasStarted() {
-    return run.has("startedAt");
+    return runMetadata.has("startedAt");
   }
 
-  public void revertWith(String command, Path directory) {
-    run.add("revert", Json.of("command", command, "directory", directory.toString()));
+  public void recordRevertCommand(String command, Path directory) {
+    runMetadata.add("revert", Json.of("command", command, "directory", directory.toString()));
   }
 
-  public void backupFailed(String message) {
-    run.addProperty("backupError", message);
+  public void recordBackupFailure(String message) {
+    runMetadata.addProperty("backupError", message);
   }
 
   public void watch(PlanRunner runner) {
@@ -115,7 +115,7 @@ public final class RunRecord implements AutoCloseable {
    * command has already written to the cluster. The code that threw the error doesn't know about
    * earlier plans.
    */
-  public ExplainedException corrected(ExplainedException refusal) {
+  public ExplainedException correctUnchangedClaim(ExplainedException refusal) {
     Matcher claim = UNCHANGED.matcher(refusal.getMessage());
     if (!hasSentWrites() || !claim.find()) {
       return refusal;
@@ -134,9 +134,9 @@ public final class RunRecord implements AutoCloseable {
    * Saves this JSON record next to the pause's backup file. This happens before the pause begins,
    * so that the plan is on disk even if the process is killed.
    */
-  void keepBeside(Path backup) throws ExplainedException {
+  void saveBeside(Path backup) throws ExplainedException {
     file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
-    run.addProperty("backup", backup.toString());
+    runMetadata.addProperty("backup", backup.toString());
     JsonFile.write(file.get(), document());
   }
 
@@ -144,12 +144,12 @@ public final class RunRecord implements AutoCloseable {
   void deleteFile() throws IOException {
     Files.deleteIfExists(file.orElseThrow());
     file = Optional.empty();
-    run.remove("backup");
+    runMetadata.remove("backup");
   }
 
   public void finish(RunResult end) {
     result = Optional.of(end);
-    run.addProperty("finishedAt", now());
+    runMetadata.addProperty("finishedAt", now());
     if (file.isPresent()) {
       try {
         JsonFile.write(file.get(), document());
@@ -180,8 +180,8 @@ public final class RunRecord implements AutoCloseable {
     result.ifPresent(end -> {
       JsonObject fields =
           json.map(plan -> plan.result(end))
-              .orElseGet(() -> Json.of("status", RecordJson.label(end.status())));
-      fields.asMap().putAll(run.asMap());
+              .orElseGet(() -> Json.of("status", RecordJson.jsonName(end.status())));
+      fields.asMap().putAll(runMetadata.asMap());
       document.add("result", fields);
     });
     return document;
@@ -190,7 +190,7 @@ public final class RunRecord implements AutoCloseable {
   @Override
   public void close() {
     if (isPrinted) {
-      context.printData(PlanJson.print(document()).strip());
+      context.printData(PlanJson.format(document()).strip());
     }
   }
 }

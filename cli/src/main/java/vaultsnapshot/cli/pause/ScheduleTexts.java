@@ -16,7 +16,7 @@ public final class ScheduleTexts {
 
   static List<String> plan(PauseSchedule schedule) {
     List<String> lines = new ArrayList<>();
-    if (schedule.link().uploadTime().isEmpty()) {
+    if (schedule.network().uploadTime().isEmpty()) {
       lines.add("Uploading the snapshot adds to this downtime: the estimate doesn't include it.");
     }
 
@@ -39,10 +39,10 @@ public final class ScheduleTexts {
       lines.add(
           "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
     }
-    if (schedule.isBusy() && !schedule.canCount()) {
+    if (schedule.expectsExpiries() && !schedule.canUseCounters()) {
       lines.add(expirations(schedule));
     }
-    if (schedule.meetsRotation()) {
+    if (schedule.cannotAvoidRotation()) {
       lines.add(
           "Warning: This cluster's static roles rotate so often that a rotation may happen during the downtime. "
               + (schedule.mayLoseWrites()
@@ -54,7 +54,7 @@ public final class ScheduleTexts {
 
   private static String expirations(PauseSchedule schedule) {
     String effect;
-    if (!schedule.isHopeless()) {
+    if (!schedule.wouldAbortEveryAttempt()) {
       effect =
           ". The CLI would mistake that for a client write and start over, which may make the downtime longer. You can continue anyway.\nTo avoid the delay, ";
     } else if (schedule.mayLoseWrites()) {
@@ -83,7 +83,8 @@ public final class ScheduleTexts {
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
             .limit(NAMED)
             .map(role ->
-                "\n  %d issued by %s".formatted(role.getValue(), Printable.line(role.getKey())))
+                "\n  %d issued by %s"
+                    .formatted(role.getValue(), Printable.escapeLine(role.getKey())))
             .collect(Collectors.joining())
         + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
   }
@@ -102,6 +103,6 @@ public final class ScheduleTexts {
             })
         .orElseGet(() ->
             "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
-                .formatted(Printable.line(schedule.unknownRotations().getFirst())));
+                .formatted(Printable.escapeLine(schedule.unknownRotations().getFirst())));
   }
 }

@@ -11,7 +11,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param item the row under which it is listed, or empty for the whole plan
  * @param policy a change to a policy that is shown after the text
  */
-public record Hint(Optional<FullPath> item, String text, Optional<FieldDiff.Document> policy) {
+public record Hint(
+    Optional<FullPath> item, String text, Optional<FieldDiff.PolicyDocument> policy) {
   public static Hint ofPlan(String text) {
     return new Hint(Optional.empty(), text, Optional.empty());
   }

@@ -120,7 +120,7 @@ public record PlanReport(
         hints);
   }
 
-  public PlanReport with(Optional<Backup> planned) {
+  public PlanReport withBackup(Optional<Backup> planned) {
     return copy(excluded, planned, hints);
   }
 

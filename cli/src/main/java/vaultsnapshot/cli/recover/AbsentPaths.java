@@ -8,11 +8,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.text.Times;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
@@ -37,7 +37,7 @@ final class AbsentPaths {
     this.mayLackNamespace =
         hasNamespaces
             && report.plan().skipped().stream()
-                .noneMatch(skip -> skip.has(Problem.FIELDS_NOT_IN_SNAPSHOT))
+                .noneMatch(skip -> skip.hasReason(ItemProblem.FIELDS_NOT_IN_SNAPSHOT))
             && execution.context().namespace().isEmpty();
   }
 
@@ -47,7 +47,7 @@ final class AbsentPaths {
    * now.
    */
   void introduce(Collection<WantedPath> paths) {
-    if (!execution.interaction().terminal()) {
+    if (!execution.interaction().isOnTerminal()) {
       explain(paths);
       return;
     }
@@ -68,7 +68,7 @@ final class AbsentPaths {
     if (mayLackNamespace) {
       execution
           .context()
-          .note(
+          .inform(
               "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
     areExplained = true;
@@ -78,7 +78,7 @@ final class AbsentPaths {
   boolean needNoExplanation() {
     return report.plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
-        .allMatch(note -> note.isSpellingHint() || note.is(Problem.NOT_IN_SNAPSHOT));
+        .allMatch(note -> note.isSpellingHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
   }
 
   private void print(Predicate<Note> isShown, Predicate<Skip> isWanted) {
@@ -89,19 +89,21 @@ final class AbsentPaths {
             .map(skip ->
                 skip.reasons().stream()
                     .filter(isShown)
-                    .map(note -> new NoteText(report, skip.path(), note).text())
+                    .map(note -> new NoteRenderer(report, skip.path(), note).text())
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
     (execution.options().listsAll(execution.context())
             ? texts
-            : new Folding(MAX_EXPLAINED).first(texts))
-        .forEach(execution.context()::note);
+            : new ListLimit(MAX_EXPLAINED).shorten(texts))
+        .forEach(execution.context()::inform);
     // If backups have stopped, the newest snapshot can be older than the item.
-    if (!texts.isEmpty() && !areNamed && execution.interaction().terminal()) {
+    if (!texts.isEmpty() && !areNamed && execution.interaction().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();
       Instant now = execution.context().clock().instant();
-      execution.context().note("This snapshot is from %s.".formatted(Times.withAge(takenAt, now)));
+      execution
+          .context()
+          .inform("This snapshot is from %s.".formatted(Times.withAge(takenAt, now)));
     }
   }
 }

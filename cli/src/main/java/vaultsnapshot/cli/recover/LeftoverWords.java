@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 /**
  * Judges by their spelling and place which PATH arguments of {@code recover} were meant as
  * something else, and words the refusal. The parser makes a PATH of every word that it doesn't
- * understand, and the rest of such a line would write what nobody asked for. {@link LeftoverCheck}
- * looks up the doubtful words.
+ * understand, and the rest of such a line would write what nobody asked for. {@link
+ * LeftoverWordCheck} looks up the doubtful words.
  *
  * <p>Each {@code index} is that of a PATH in the line.
  */
@@ -95,9 +95,9 @@ record LeftoverWords(TypedLine line, CommandContext context) {
   }
 
   private static boolean isTime(String word) {
-    return TimeConverter.endOf(word).isPresent()
+    return TimeConverter.parseUpperBound(word).isPresent()
         || TimeConverter.isBareTime(word)
-        || TimeConverter.age(word).isPresent();
+        || TimeConverter.parseAge(word).isPresent();
   }
 
   private boolean isValueOfFlag(int index) {

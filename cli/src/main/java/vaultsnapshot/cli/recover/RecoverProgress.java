@@ -6,7 +6,7 @@ import java.util.function.IntConsumer;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /**
@@ -16,15 +16,15 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
  *     older snapshots, which has its own progress line
  */
 record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean counts)
-    implements RecoverRun.Listener {
+    implements PlannedRecover.Listener {
   @Override
-  public IntConsumer comparing() {
-    return counts ? file.count("Comparing", Optional.empty()) : _ -> {};
+  public IntConsumer onComparing() {
+    return counts ? file.startEntryProgress("Comparing", Optional.empty()) : _ -> {};
   }
 
   @Override
-  public void compared() {
-    file.endCount();
+  public void onCompared() {
+    file.endEntryProgress();
   }
 
   @Override

@@ -6,7 +6,7 @@ import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.Review;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -21,23 +21,25 @@ final class RetryAdvice {
   private RetryAdvice() {}
 
   /** Reviews and applies a plan from a search, and advises a retry if that fails or is stopped. */
-  static Review review(PlanExecution execution, ApprovalPrompt prompt)
+  static Review reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
       throws IOException, InterruptedException {
     boolean needsAdvice = true;
     try {
-      Review review = execution.review(prompt);
+      Review review = execution.reviewAndApply(prompt);
       needsAdvice =
           review instanceof Review.Ended(RunResult result)
-              && Stream.concat(prompt.run().plan().skipped().stream(), result.remaining().stream())
-                  .anyMatch(skip -> mayNeedRetry(skip) && !hasOwnCommand(skip, prompt.report()));
+              && Stream.concat(
+                      prompt.preparedRun().plan().skipped().stream(), result.remaining().stream())
+                  .anyMatch(
+                      skip -> mayNeedRetry(skip) && !hasSuggestedCommand(skip, prompt.report()));
       return review;
     } finally {
       if (needsAdvice) {
         execution
             .context()
-            .note(
+            .inform(
                 "To retry with the snapshot that the search found, "
-                    + prompt.report().suggestions().again());
+                    + prompt.report().suggestions().retryAdvice());
       }
     }
   }
@@ -49,11 +51,11 @@ final class RetryAdvice {
     };
   }
 
-  private static boolean hasOwnCommand(Skip skip, PlanReport report) {
-    Suggestions suggest = report.suggestions();
-    return (skip.blocksMount() && suggest.command(SuggestedCommand::again).isPresent())
+  private static boolean hasSuggestedCommand(Skip skip, PlanReport report) {
+    Suggestions suggestions = report.suggestions();
+    return (skip.blocksMount() && suggestions.command(SuggestedCommand::withFlags).isPresent())
         || skip.reasons().stream()
-            .map(note -> new NoteText(report, skip.path(), note).text())
-            .anyMatch(text -> text.contains(suggest.snapshotOption()));
+            .map(note -> new NoteRenderer(report, skip.path(), note).text())
+            .anyMatch(text -> text.contains(suggestions.snapshotOption()));
   }
 }

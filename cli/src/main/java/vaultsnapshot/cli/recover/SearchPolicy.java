@@ -44,16 +44,19 @@ final class SearchPolicy {
   /**
    * The state that is carried from one event to the next.
    *
-   * @param queue the pending searches. {@link Step#ASK} and {@link Step#SEARCH} apply to the first
-   *     of them
-   * @param matched the paths at which an examined snapshot had nothing to recover. It isn't a
-   *     failure if an older snapshot lacks such a path
+   * @param pendingSearches the pending searches. {@link Step#ASK} and {@link Step#SEARCH} apply to
+   *     the first of them
+   * @param pathsSeenUnchanged the paths at which an examined snapshot had nothing to recover. It
+   *     isn't a failure if an older snapshot lacks such a path
    * @param searchesAbsent whether the user has agreed to search older snapshots for missing paths.
    *     The question isn't repeated, because a script answers it only once
    * @param isComplete whether everything has been recovered so far
    */
   record State(
-      List<Search> queue, Set<WantedPath> matched, boolean searchesAbsent, boolean isComplete) {
+      List<Search> pendingSearches,
+      Set<WantedPath> pathsSeenUnchanged,
+      boolean searchesAbsent,
+      boolean isComplete) {
     static final State START = new State(List.of(), Set.of(), false, true);
   }
 
@@ -63,16 +66,17 @@ final class SearchPolicy {
    * The event that a plan is ready for review, either from the initially selected snapshot or from
    * one that a search found.
    */
-  record Planned(boolean isEmpty, List<WantedPath> paths, List<WantedPath> matching, int older)
+  record Planned(
+      boolean isEmpty, List<WantedPath> paths, List<WantedPath> matching, int nextOlderNumber)
       implements Event {}
 
   /** The event that the user chose {@code [o]lder} instead of approving the plan. */
-  record Declined(List<WantedPath> paths, int start) implements Event {}
+  record OlderRequested(List<WantedPath> paths, int start) implements Event {}
 
   /**
    * The event that a plan was shown and then applied, declined or found to be empty.
    *
-   * @param overwritten the requested path prefixes under which items differ, but none can be
+   * @param needingOverwrite the requested path prefixes under which items differ, but none can be
    *     recovered without {@code --overwrite}
    * @param older the number of the next older snapshot that is left to search
    */
@@ -80,7 +84,7 @@ final class SearchPolicy {
       Result result,
       List<WantedPath> absent,
       List<WantedPath> matching,
-      List<WantedPath> overwritten,
+      List<WantedPath> needingOverwrite,
       int older)
       implements Event {}
 
@@ -90,7 +94,7 @@ final class SearchPolicy {
   record Exhausted() implements Event {}
 
   /** The event that a search skipped all of its snapshots, or its question got no valid answer. */
-  record Unsearched() implements Event {}
+  record SearchFailed() implements Event {}
 
   /**
    * The event that the user chose a version of the only requested secret, and its plan has ended.
@@ -126,7 +130,7 @@ final class SearchPolicy {
   }
 
   /** What to tell the user before the next step. */
-  enum Hint {
+  enum RemarkKind {
     EXPLAIN_ABSENT,
     NO_SEARCH_IN_DRY_RUN,
     RESULT_OF_EMPTY_PLAN,
@@ -136,12 +140,12 @@ final class SearchPolicy {
     CHOOSE_SNAPSHOT_FOR_DELETIONS
   }
 
-  record Remark(Hint hint, List<WantedPath> paths) {}
+  record Remark(RemarkKind kind, List<WantedPath> paths) {}
 
   record Transition(State state, List<Remark> remarks, Step step) {}
 
   private final Interaction mode;
-  private final Deque<Search> queue;
+  private final Deque<Search> pendingSearches;
   private final Set<WantedPath> matched;
   private final List<Remark> remarks = new ArrayList<>();
   private boolean searchesAbsent;
@@ -149,8 +153,8 @@ final class SearchPolicy {
 
   private SearchPolicy(State state, Interaction mode) {
     this.mode = mode;
-    this.queue = new ArrayDeque<>(state.queue());
-    this.matched = new HashSet<>(state.matched());
+    this.pendingSearches = new ArrayDeque<>(state.pendingSearches());
+    this.matched = new HashSet<>(state.pathsSeenUnchanged());
     this.searchesAbsent = state.searchesAbsent();
     this.isComplete = state.isComplete();
   }
@@ -159,17 +163,17 @@ final class SearchPolicy {
     SearchPolicy policy = new SearchPolicy(state, mode);
     Step step =
         switch (event) {
-          case Planned planned -> policy.after(planned);
-          case Declined declined -> policy.after(declined);
-          case Reviewed reviewed -> policy.after(reviewed);
-          case Answered answered -> policy.after(answered);
+          case Planned planned -> policy.stepAfter(planned);
+          case OlderRequested declined -> policy.stepAfter(declined);
+          case Reviewed reviewed -> policy.stepAfter(reviewed);
+          case Answered answered -> policy.stepAfter(answered);
           case Exhausted _ -> policy.afterExhaustedSearch();
-          case Unsearched _ -> policy.afterFailedSearch();
-          case VersionReviewed version -> policy.after(version);
+          case SearchFailed _ -> policy.afterFailedSearch();
+          case VersionReviewed version -> policy.stepAfter(version);
         };
     return new Transition(
         new State(
-            List.copyOf(policy.queue),
+            List.copyOf(policy.pendingSearches),
             Set.copyOf(policy.matched),
             policy.searchesAbsent,
             policy.isComplete),
@@ -177,26 +181,26 @@ final class SearchPolicy {
         step);
   }
 
-  private Step after(Planned plan) {
-    queue.poll(); // Remove the search that found this plan, if there was one.
+  private Step stepAfter(Planned plan) {
+    pendingSearches.poll(); // Remove the search that found this plan, if there was one.
     matched.addAll(plan.isEmpty() ? plan.paths() : plan.matching());
-    if (plan.isEmpty() && offersOther(plan.older())) {
-      queue.push(new Search(Reason.EMPTY_PLAN, plan.paths(), plan.older()));
+    if (plan.isEmpty() && offersOther(plan.nextOlderNumber())) {
+      pendingSearches.push(new Search(Reason.EMPTY_PLAN, plan.paths(), plan.nextOlderNumber()));
       return Step.ASK;
     }
     return Step.REVIEW;
   }
 
-  private Step after(Declined declined) {
-    queue.push(new Search(Reason.DECLINED, declined.paths(), declined.start()));
+  private Step stepAfter(OlderRequested declined) {
+    pendingSearches.push(new Search(Reason.DECLINED, declined.paths(), declined.start()));
     return Step.SEARCH;
   }
 
-  private Step after(Reviewed plan) {
+  private Step stepAfter(Reviewed plan) {
     List<WantedPath> absent =
         plan.absent().stream().filter(path -> !matched.contains(path)).toList();
     if (plan.result() == Result.STOPPED) {
-      remark(Hint.EXPLAIN_ABSENT, absent);
+      remark(RemarkKind.EXPLAIN_ABSENT, absent);
       isComplete = false;
       return Step.FINISH;
     }
@@ -204,63 +208,63 @@ final class SearchPolicy {
     List<WantedPath> matching = new ArrayList<>(plan.matching());
     plan.absent().stream().filter(matched::contains).forEach(matching::add);
     if (offersOther(plan.older()) && plan.result() != Result.PARTIAL) {
-      matching.addAll(plan.overwritten());
+      matching.addAll(plan.needingOverwrite());
     }
     matched.addAll(matching);
     if (!matching.isEmpty()) {
-      queue.push(new Search(Reason.MATCHING, matching, plan.older()));
+      pendingSearches.push(new Search(Reason.MATCHING, matching, plan.older()));
     }
     if (!absent.isEmpty()) {
-      queue.push(new Search(Reason.ABSENT, absent, plan.older()));
+      pendingSearches.push(new Search(Reason.ABSENT, absent, plan.older()));
     }
     hintAtOlderSnapshots(plan, !matching.isEmpty() || !absent.isEmpty());
     return nextSearch();
   }
 
   private void hintAtOlderSnapshots(Reviewed plan, boolean hasMoreSearches) {
-    if (plan.result() == Result.NOTHING_TO_DO && !mode.saved()) {
-      remark(Hint.DAMAGE_MAY_BE_OLDER, List.of());
+    if (plan.result() == Result.NOTHING_TO_DO && !mode.appliesSavedPlan()) {
+      remark(RemarkKind.DAMAGE_MAY_BE_OLDER, List.of());
     }
     // Point out that older snapshots may have more deleted items. The user could otherwise take
     // "Recovered" to mean that everything under the path is back.
     if (plan.result() == Result.FOLDERS_REFILLED) {
       if (!mode.allows(Question.SEARCH_OTHER)) {
-        remark(Hint.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
+        remark(RemarkKind.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
       } else if (plan.older() > 0 && !hasMoreSearches) {
-        remark(Hint.RUN_AGAIN_FOR_DELETIONS, List.of());
+        remark(RemarkKind.RUN_AGAIN_FOR_DELETIONS, List.of());
       }
     }
   }
 
-  private Step after(Answered answer) {
-    if (!answer.isYes()) {
+  private Step stepAfter(Answered response) {
+    if (!response.isYes()) {
       return giveUp();
     }
-    searchesAbsent |= queue.element().reason() == Reason.ABSENT;
+    searchesAbsent |= pendingSearches.element().reason() == Reason.ABSENT;
     return Step.SEARCH;
   }
 
-  private Step after(VersionReviewed version) {
+  private Step stepAfter(VersionReviewed version) {
     isComplete &= version.isComplete();
     return Step.FINISH;
   }
 
   private Step afterFailedSearch() {
     isComplete = false;
-    Search search = queue.pop();
+    Search search = pendingSearches.pop();
     if (search.reason() == Reason.ABSENT) {
-      remark(Hint.EXPLAIN_ABSENT, search.paths());
+      remark(RemarkKind.EXPLAIN_ABSENT, search.paths());
     }
     return nextSearch();
   }
 
   private Step afterExhaustedSearch() {
 
-    return queue.element().reason() == Reason.DECLINED ? Step.REPEAT : giveUp();
+    return pendingSearches.element().reason() == Reason.DECLINED ? Step.REPEAT : giveUp();
   }
 
   private Step nextSearch() {
-    Search search = queue.peek();
+    Search search = pendingSearches.peek();
     if (search == null) {
       return Step.FINISH;
     }
@@ -268,7 +272,7 @@ final class SearchPolicy {
       if (offersOther(search.start())) {
         return Step.ASK;
       }
-      remark(Hint.NOTHING_AT_PATHS, search.paths());
+      remark(RemarkKind.NOTHING_AT_PATHS, search.paths());
       return giveUp();
     }
     if (searchesAbsent) {
@@ -285,15 +289,15 @@ final class SearchPolicy {
    * if the search was for paths that the snapshot lacks.
    */
   private Step giveUp() {
-    Search search = queue.pop();
+    Search search = pendingSearches.pop();
     if (search.reason() == Reason.ABSENT) {
       isComplete = false;
-      remark(Hint.EXPLAIN_ABSENT, search.paths());
-      if (search.start() > 0 && mode.dryRun()) {
-        remark(Hint.NO_SEARCH_IN_DRY_RUN, List.of());
+      remark(RemarkKind.EXPLAIN_ABSENT, search.paths());
+      if (search.start() > 0 && mode.isDryRun()) {
+        remark(RemarkKind.NO_SEARCH_IN_DRY_RUN, List.of());
       }
     } else if (search.reason() == Reason.EMPTY_PLAN) {
-      remark(Hint.RESULT_OF_EMPTY_PLAN, List.of());
+      remark(RemarkKind.RESULT_OF_EMPTY_PLAN, List.of());
     }
     return nextSearch();
   }
@@ -302,7 +306,7 @@ final class SearchPolicy {
     return start > 0 && mode.allows(Question.SEARCH_OTHER);
   }
 
-  private void remark(Hint hint, List<WantedPath> paths) {
+  private void remark(RemarkKind hint, List<WantedPath> paths) {
     remarks.add(new Remark(hint, paths));
   }
 }

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 /** The options of {@code recover} that choose fields or a live version of one KV secret. */
 final class SecretOptions {
 
-  private static final List<String> FOR_OTHER_RUNS =
+  private static final List<String> INCOMPATIBLE_OPTIONS =
       List.of("--paths", "--exclude", "--to", "--whole", "--exact", "--old-credentials");
 
   @Option(
@@ -35,18 +35,18 @@ final class SecretOptions {
         new SecretChoice(
             fields,
             liveVersion.map(number -> new SecretChoice.LiveVersion(number, Optional.empty())));
-    if (!choice.isMade()) {
+    if (!choice.hasFieldsOrLiveVersion()) {
       return choice;
     }
     String option = liveVersion.isPresent() ? "--live-version" : "--field";
-    Optional<String> other = FOR_OTHER_RUNS.stream().filter(isGiven).findFirst();
+    Optional<String> other = INCOMPATIBLE_OPTIONS.stream().filter(isGiven).findFirst();
     if (other.isPresent()) {
       throw new InvalidInputException(
           "%s can't be combined with %s, because it edits one KV secret in place"
               .formatted(option, other.get()));
     }
     if (paths.size() > 1
-        || paths.getFirst().isFolder()
+        || paths.getFirst().isPrefix()
         || paths.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
       throw new InvalidInputException(
           option + " needs the path of one KV secret, without a trailing slash");

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.restore;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.Lease;
 
@@ -21,8 +21,8 @@ final class ClientTexts {
    */
   static String lockout(String program, CommandRenderer commands) {
     return "Stop the clients whose secret ID is newer than the snapshot, such as Vault Agent. Their failed logins lock out the whole AppRole, even for a new secret ID. Then list any lockouts, and lift each one:"
-        + commands.serverLine(program, List.of("read", "-format", "json", "sys/locked-users"))
-        + commands.serverLine(
+        + commands.vaultCliLine(program, List.of("read", "-format", "json", "sys/locked-users"))
+        + commands.vaultCliLine(
             program, List.of("write", "-f", "sys/locked-users/MOUNT_ACCESSOR/unlock/ROLE_ID"));
   }
 
@@ -32,7 +32,7 @@ final class ClientTexts {
    *
    * @param lockout the text of {@link #lockout}
    */
-  static List<String> steps(Optional<Consequences> known, String lockout, Folding folding) {
+  static List<String> steps(Optional<Consequences> known, String lockout, ListLimit listLimit) {
     if (known.isEmpty()) {
       return List.of(
           lockout,
@@ -40,35 +40,35 @@ final class ClientTexts {
           RESTART);
     }
     Consequences consequences = known.get();
-    List<Lease> ended = consequences.ended();
+    List<Lease> ended = consequences.endedLeases();
     if (consequences.isCompared()
         && ended.isEmpty()
-        && consequences.rotations().due().isEmpty()
-        && consequences.rotations().passwords().isEmpty()
-        && consequences.secretIds().needed().isEmpty()) {
+        && consequences.credentials().overdueRoles().isEmpty()
+        && consequences.credentials().revertedPasswords().isEmpty()
+        && consequences.secretIds().rolesNeedingNewIds().isEmpty()) {
       return List.of();
     }
-    ConsequenceTexts texts = new ConsequenceTexts(consequences, false, folding);
+    ConsequenceTexts texts = new ConsequenceTexts(consequences, false, listLimit);
     List<String> createdTokens =
         ended.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))
-            .map(Lease::role)
+            .map(Lease::groupLabel)
             .distinct()
             .sorted()
             .toList();
     boolean mayLoseSecretIds =
         consequences.isCompared()
-            ? !consequences.secretIds().needed().isEmpty()
+            ? !consequences.secretIds().rolesNeedingNewIds().isEmpty()
             : consequences.secretIds().hasRoles();
     return List.of(
         mayLoseSecretIds ? lockout : "",
         texts.list(
             "Wait until these static roles show a new last_vault_rotation. Until then, they may"
                 + " return an outdated password:",
-            consequences.rotations().due()),
+            consequences.credentials().overdueRoles()),
         texts.list(
             "Issue new secret IDs to the clients of these roles. Their current secret IDs may be used up or missing from the snapshot:",
-            List.copyOf(consequences.secretIds().needed())),
+            List.copyOf(consequences.secretIds().rolesNeedingNewIds())),
         texts.list(
             "Replace the manually created tokens that no longer work after the restore, because their clients may have no other way to log in. They were created at these paths:",
             createdTokens),

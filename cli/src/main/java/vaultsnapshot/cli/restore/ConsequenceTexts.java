@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.plan.text.ShortPathList;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
-import vaultsnapshot.recovery.restore.consequences.Rotations;
+import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /**
@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.Lease;
  *
  * @param listAll whether to show the ID of each lease
  */
-record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
+record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit listLimit) {
   private static final int MIN_RISKS_SHOWN = 5;
 
   /**
@@ -35,26 +35,26 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
    * @param keepsRootTokens whether the cluster's current root tokens stay valid after the restore
    */
   String rows(boolean hasBackup, boolean backupIsNewer, boolean keepsRootTokens) {
-    Rotations rotations = consequences.rotations();
+    RevertedCredentials credentials = consequences.credentials();
     return row(
             "Keys",
             listRisks(
                 "These keys will be lost. Data encrypted with them can't be decrypted, and"
                     + " any Vault that uses them for auto-unseal will stay sealed after its next"
                     + " restart:",
-                rotations.keys().stream().map(ConsequenceTexts::key).toList()))
+                credentials.lostKeys().stream().map(ConsequenceTexts::key).toList()))
         + row(
             "Passwords",
             list(
                 "The passwords or keys of these items were changed after the snapshot. The restore puts the old ones back in Vault, but your databases and other systems expect the new ones, so logins may fail:",
-                rotations.passwords()),
+                credentials.revertedPasswords()),
             list(
                 "These static roles are due for rotation, so Vault will rotate their"
                     + " passwords as soon as it can log in to the database. Their clients must"
                     + " then read the new passwords:",
-                rotations.due()))
+                credentials.overdueRoles()))
         + row("Repair", repair(hasBackup, backupIsNewer))
-        + row("Revoked", revoked())
+        + row("Revoked", revivedTokensText())
         + row(
             "Expired",
             leases(
@@ -66,11 +66,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Orphaned",
             leases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke -sync' before you restore:",
-                forgotten(false)),
+                orphaned(false)),
             leases(
                 "These tokens aren't in the snapshot and will stop working"
                     + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
-                forgotten(true)))
+                orphaned(true)))
         + row("", hint());
   }
 
@@ -93,14 +93,14 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     List<String> access =
         sortedAccess().map(change -> Printable.shellWord(change.path().text())).toList();
     List<String> keys =
-        consequences.rotations().keys().stream()
+        consequences.credentials().lostKeys().stream()
             .map(key -> Printable.shellWord(key.path()))
             .toList();
     List<String> passwords =
-        consequences.rotations().passwords().stream().map(Printable::shellWord).toList();
+        consequences.credentials().revertedPasswords().stream().map(Printable::shellWord).toList();
     return List.of(
         ShortPathList.line("Access changes", access),
-        revoked().isEmpty() ? "" : "Makes revoked tokens valid again.",
+        revivedTokensText().isEmpty() ? "" : "Makes revoked tokens valid again.",
         ShortPathList.line("Loses keys or key versions", keys),
         ShortPathList.line("Puts back old passwords that may no longer work", passwords));
   }
@@ -108,9 +108,9 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
   private Stream<Consequences.AccessRow> sortedAccess() {
     Map<String, Long> siblings =
-        consequences.access().stream()
+        consequences.accessChanges().stream()
             .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
-    return consequences.access().stream()
+    return consequences.accessChanges().stream()
         .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)));
   }
 
@@ -120,11 +120,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
 
   private String describe(Consequences.AccessRow row) {
     List<String> details = new ArrayList<>(row.steps());
-    details.addAll(AccessTexts.describe(row.path(), row.change(), folding.showsAll()));
+    details.addAll(AccessTexts.describe(row.path(), row.change(), listLimit.showsAll()));
     return row.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
   }
 
-  private static String key(Rotations.LostKey key) {
+  private static String key(RevertedCredentials.LostKey key) {
     List<Long> versions = key.versions();
     if (versions.isEmpty()) {
       return key.path();
@@ -136,7 +136,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   }
 
   private String repair(boolean hasBackup, boolean backupIsNewer) {
-    if (!consequences.rotations().needsRepair()) {
+    if (!consequences.credentials().needsRepair()) {
       return "";
     }
     if (hasBackup && backupIsNewer) {
@@ -147,7 +147,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         : "With --no-backup, the current keys and passwords will be permanently lost. To be able to recover them after the restore, omit --no-backup.";
   }
 
-  private String revoked() {
+  private String revivedTokensText() {
     List<String> lines = new ArrayList<>();
     consequences
         .leases()
@@ -158,20 +158,20 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         "These tokens were revoked or used up after the snapshot, and will be valid again:", lines);
   }
 
-  private List<Lease> forgotten(boolean tokens) {
-    return consequences.leases().forgotten().stream()
+  private List<Lease> orphaned(boolean tokens) {
+    return consequences.leases().orphaned().stream()
         .filter(lease -> lease.isToken() == tokens)
         .toList();
   }
 
-  private String leases(String meaning, List<Lease> leases) {
-    return list(meaning, byRole(leases));
+  private String leases(String heading, List<Lease> leases) {
+    return list(heading, byRole(leases));
   }
 
   private List<String> byRole(List<Lease> leases) {
     Map<String, List<Lease>> roles =
         leases.stream()
-            .collect(Collectors.groupingBy(Lease::role, TreeMap::new, Collectors.toList()));
+            .collect(Collectors.groupingBy(Lease::groupLabel, TreeMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
     roles.forEach((role, own) -> {
       lines.add(
@@ -185,37 +185,37 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
 
   private String hint() {
     boolean hasLeases =
-        !consequences.ended().isEmpty() || !consequences.leases().revived().isEmpty();
-    return hasLeases && !listAll && folding.limit() > 1
+        !consequences.endedLeases().isEmpty() || !consequences.leases().revived().isEmpty();
+    return hasLeases && !listAll && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
         : "";
   }
 
   /**
-   * Returns the heading {@code meaning} followed by one indented line per member, or an empty
+   * Returns the heading {@code heading} followed by one indented line per member, or an empty
    * string if there are no members.
    */
-  String list(String meaning, List<String> members) {
-    return list(meaning, members, folding);
+  String list(String heading, List<String> members) {
+    return list(heading, members, listLimit);
   }
 
-  private static String list(String meaning, List<String> members, Folding folding) {
+  private static String list(String heading, List<String> members, ListLimit listLimit) {
     return members.isEmpty()
         ? ""
-        : meaning
-            + folding.first(members).stream()
-                .map(member -> "\n  " + printable(folding.cut(member)))
+        : heading
+            + listLimit.shorten(members).stream()
+                .map(member -> "\n  " + printable(listLimit.shortenLine(member)))
                 .collect(Collectors.joining())
             + "\n";
   }
 
   /** Lists the first few members even if the plan then scrolls. */
-  private String listRisks(String meaning, List<String> members) {
-    return list(meaning, members, new Folding(Math.max(folding.limit(), MIN_RISKS_SHOWN)));
+  private String listRisks(String heading, List<String> members) {
+    return list(heading, members, new ListLimit(Math.max(listLimit.maxEntries(), MIN_RISKS_SHOWN)));
   }
 
   /** Escapes a line for the terminal, and keeps its two-space indentation if it has one. */
   private static String printable(String line) {
-    return (line.startsWith("  ") ? "  " : "") + Printable.line(line.strip());
+    return (line.startsWith("  ") ? "  " : "") + Printable.escapeLine(line.strip());
   }
 }

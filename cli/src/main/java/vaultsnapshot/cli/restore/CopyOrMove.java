@@ -9,7 +9,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 
 /**
  * Finds out from the user whether a restore makes a test copy, or takes over the snapshot's leases.
@@ -22,21 +22,22 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
    * Asks if the answer matters, neither {@code --copy} nor {@code --move} was given, and there is a
    * terminal.
    */
-  OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
-    OldCluster decided = known;
-    while (comparison.isUndecided(decided) && context.terminal()) {
+  SourceClusterState askIfUnknown(SourceClusterState known)
+      throws IOException, InterruptedException {
+    SourceClusterState decided = known;
+    while (comparison.isUndecided(decided) && context.isInteractive()) {
       context.print(
           "You are about to restore %s into %s."
-              .formatted(Printable.line(snapshot.location()), comparison.target().address()));
+              .formatted(Printable.escapeLine(snapshot.location()), comparison.target().address()));
       decided = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
     }
     return decided;
   }
 
   /** Refuses a script that hasn't chosen. */
-  void requireTerminal() throws IOException {
-    if (!context.terminal()) {
-      throw HostConfirmation.refused(
+  void refuseUndecidedScript() throws IOException {
+    if (!context.isInteractive()) {
+      throw HostConfirmation.refusal(
           "--copy or --move is missing. The snapshot comes from %s. %s%s"
               .formatted(
                   origin(),
@@ -52,7 +53,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
    * running.
    */
   static String warning(RestorePlan plan) {
-    if (!plan.comparison().isUndecided(plan.oldCluster())) {
+    if (!plan.comparison().isUndecided(plan.sourceState())) {
       return "";
     }
     return mayBeSameCluster(plan.comparison())
@@ -64,11 +65,11 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
    * A cluster whose nodes were replaced is "still running", but must not become a copy of itself.
    */
   private static boolean mayBeSameCluster(ClusterComparison comparison) {
-    return comparison.source() == ClusterComparison.Source.OTHER_NODES;
+    return comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES;
   }
 
   /** The answer is a word, so that a habitual "y" decides nothing. */
-  private OldCluster askWhetherClone() throws IOException, InterruptedException {
+  private SourceClusterState askWhetherClone() throws IOException, InterruptedException {
     String question =
 """
 The snapshot matches this cluster, but was taken on other nodes (%s). Which cluster is %s?
@@ -77,16 +78,16 @@ The snapshot matches this cluster, but was taken on other nodes (%s). Which clus
 Type same or clone: \
 """
             .formatted(
-                Printable.line(String.join(", ", comparison.meta().nodes())),
+                Printable.escapeLine(String.join(", ", comparison.meta().nodes())),
                 comparison.target().address());
     return switch (context.ask(question, "same or clone").toLowerCase(Locale.ROOT)) {
-      case "same" -> OldCluster.IS_GONE;
-      case "clone" -> OldCluster.RUNS;
-      default -> OldCluster.UNKNOWN;
+      case "same" -> SourceClusterState.IS_GONE;
+      case "clone" -> SourceClusterState.RUNS;
+      default -> SourceClusterState.UNKNOWN;
     };
   }
 
-  private OldCluster askWhetherSourceRuns() throws IOException, InterruptedException {
+  private SourceClusterState askWhetherSourceRuns() throws IOException, InterruptedException {
     String question =
 """
 The snapshot comes from %s. %sWhat happens next depends on whether that cluster is still running:
@@ -96,9 +97,9 @@ Is that cluster still running? (y/n): \
 """
             .formatted(origin(), forgeryWarning("\n"));
     return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
-      case "y", "yes" -> OldCluster.RUNS;
-      case "n", "no" -> OldCluster.IS_GONE;
-      default -> OldCluster.UNKNOWN;
+      case "y", "yes" -> SourceClusterState.RUNS;
+      case "n", "no" -> SourceClusterState.IS_GONE;
+      default -> SourceClusterState.UNKNOWN;
     };
   }
 

@@ -4,22 +4,22 @@ import static vaultsnapshot.cli.terminal.Rows.row;
 
 import java.util.List;
 import vaultsnapshot.cli.selection.DamageWarning;
-import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 
 /** The messages of {@code restore} about damaged storage records that don't prevent the restore. */
-record DamageTexts(RestoreDamage damage) {
-  String condition() {
+record DamageTexts(DamagedRecordsInRestore damage) {
+  String integritySummary() {
     if (!damage.inSnapshot().isEmpty()) {
       return "complete, with damaged records";
     }
-    if (damage.snapshot().isEmpty()) {
+    if (damage.snapshotRecordCheck().isEmpty()) {
       return "complete, records not checked";
     }
-    RecordCheck records = damage.snapshot().get();
-    return records.locked() + records.unchecked() == 0
+    RecordCheck records = damage.snapshotRecordCheck().get();
+    return records.otherKeyringCount() + records.uncheckedCount() == 0
         ? "complete and undamaged"
         : "complete, some records not checked";
   }
@@ -42,31 +42,31 @@ record DamageTexts(RestoreDamage damage) {
     }
     return "These records of the snapshot can't be decrypted, so their items won't work (%s):\n%s%s"
         .formatted(
-            KnownDamage.MANUAL,
-            DamagedRecord.list(damage.inSnapshot().records()),
-            damage.dropped().leases().isEmpty()
+            KnownDamage.MANUAL_PAGE,
+            DamagedRecord.formatList(damage.inSnapshot().records()),
+            damage.droppedLeases().leases().isEmpty()
                 ? ""
                 : "\nThe leases are left out. An expiring token that loses its lease is left out too, with its child tokens.");
   }
 
   private String ofCluster() {
-    if (damage.cluster().isEmpty()) {
+    if (damage.inCluster().isEmpty()) {
       return "";
     }
-    return DamageWarning.ofCluster(damage.cluster().records())
+    return DamageWarning.ofCluster(damage.inCluster().records())
         + "\nA backup of the current data has the same damage, so "
-        + (damage.cluster().dangerous().isEmpty()
+        + (damage.inCluster().recordsThatMayBlockUnseal().isEmpty()
             ? "a rollback won't bring these items back."
             : "a rollback may be refused, or leave the cluster sealed.");
   }
 
   private String toRevoke() {
-    List<DamagedRecord> leases = damage.dropped().ofCredentials();
+    List<DamagedRecord> leases = damage.droppedLeases().dynamicSecretLeases();
     return leases.isEmpty()
         ? ""
         : row(
             "Revoke",
             "Vault will never revoke the credentials of these leases. Revoke them by hand in their databases or cloud accounts:",
-            DamagedRecord.list(leases));
+            DamagedRecord.formatList(leases));
   }
 }

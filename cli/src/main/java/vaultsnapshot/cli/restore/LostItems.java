@@ -35,13 +35,13 @@ record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
   /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
   String summary() {
     String paths = ShortPathList.line("Later writes to these paths", paths());
-    if (items.unread().isEmpty()) {
+    if (items.uncomparedNamespaces().isEmpty()) {
       return paths;
     }
 
     String unread =
         "The CLI couldn't read these namespaces. Any changes in them will also be lost: "
-            + Printable.line(String.join(", ", items.unread()));
+            + Printable.escapeLine(String.join(", ", items.uncomparedNamespaces()));
     return (paths + "\n" + unread).strip();
   }
 
@@ -53,7 +53,7 @@ record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
         Comparator.comparingLong(LostItems::entriesOf)
             .reversed()
             .thenComparing(change -> accessPaths.contains(change.path()));
-    return items.written().stream().sorted(order).map(LostItems::describe).toList();
+    return items.addedOrChanged().stream().sorted(order).map(LostItems::describe).toList();
   }
 
   private static String describe(Change change) {

@@ -10,15 +10,15 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.restore.Access;
 import vaultsnapshot.recovery.restore.Node;
+import vaultsnapshot.recovery.restore.OperatorLogin;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
@@ -33,7 +33,7 @@ final class NextSteps {
   private NextSteps() {}
 
   /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
-  static String backedUp(RestorePlan plan, String backup, CommandRenderer commands) {
+  static String describeBackup(RestorePlan plan, String backup, CommandRenderer commands) {
     ClusterComparison comparison = plan.comparison();
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
@@ -43,8 +43,8 @@ final class NextSteps {
     // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
     // that time.
     String rootTokens =
-        comparison.source() == ClusterComparison.Source.TARGET
-                || plan.oldCluster() == OldCluster.RUNS
+        comparison.source() == ClusterComparison.SourceRelation.TARGET
+                || plan.sourceState() == SourceClusterState.RUNS
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. " + rollback(comparison, backup, commands) + rootTokens;
@@ -54,7 +54,7 @@ final class NextSteps {
     // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
     // then can't tell that the backup was taken from this cluster.
     return "To roll back this restore, run:"
-        + (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
+        + (comparison.source() == ClusterComparison.SourceRelation.OTHER_CLUSTER
             ? commands.line("restore", backup, "--move")
             : commands.line("restore", backup));
   }
@@ -65,7 +65,8 @@ final class NextSteps {
    * @param begin the time at which this restore began
    * @param historyOption the option that selected other tools' backups, or an empty string
    */
-  static String otherSnapshot(ClusterComparison comparison, Instant begin, String historyOption) {
+  static String otherSnapshotAdvice(
+      ClusterComparison comparison, Instant begin, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
     String limit =
@@ -82,23 +83,23 @@ final class NextSteps {
    * @param repairs the steps that save or recover what is newer than the snapshot, such as keys and
    *     passwords. They come before the steps for clients, which depend on them
    */
-  static String after(
+  static String resultAndSteps(
       RestorePlan plan,
       RestoreResult result,
       List<String> repairs,
       boolean needsSpareKey,
       CommandRenderer commands,
-      Folding folding) {
+      ListLimit listLimit) {
     ClusterComparison comparison = plan.comparison();
-    String report = WarningTexts.report(plan.replacement().report(), folding);
-    boolean newCluster = comparison.newCluster() && !plan.isRewritten();
+    String report = WarningTexts.report(plan.payload().report(), listLimit);
+    boolean newCluster = comparison.hasNewClusterOption() && !plan.isRewritten();
     String outcome =
         newCluster && result.sealed()
             ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n"
                 + report
             : headline(result, report)
                 + report
-                + checks(result, folding)
+                + checks(result, listLimit)
                 + pause(plan, result, commands);
     outcome += RestoreTexts.reminders(plan);
     RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
@@ -107,15 +108,17 @@ final class NextSteps {
       steps.addAll(completeNewCluster(comparison, plan.nodes().getLast(), commands));
     } else {
       if (!result.nodesToRestart().isEmpty()) {
-        steps.add(RestoreTexts.silentNodes(plan));
+        steps.add(RestoreTexts.unavailableNodesWarning(plan));
         steps.add(restarts(comparison, result.nodesToRestart()));
-      } else if (result.mounts().silent().isEmpty()) {
+      } else if (result.mounts().errorsByMount().isEmpty()) {
         // Say this only if all mounts respond, because repairing a mount can require a restart.
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
-      plan.impact().access().ifPresent(access -> steps.add(revocations.carriedOver(access)));
-      steps.add(RestoreTexts.sealable(plan));
+      plan.impact()
+          .operatorLogin()
+          .ifPresent(access -> steps.add(revocations.revokeKeptRootTokens(access)));
+      steps.add(RestoreTexts.selfSealedNamespacesWarning(plan));
     }
     if (result.sealed()) {
       VersionTexts.ifNoNodeIsActive(plan).ifPresent(steps::add);
@@ -123,22 +126,22 @@ final class NextSteps {
     }
     steps.addAll(SettingsTexts.steps(plan, commands));
     steps.addAll(repairs);
-    if (plan.oldCluster() != OldCluster.RUNS) {
+    if (plan.sourceState() != SourceClusterState.RUNS) {
       steps.addAll(
-          revocations.revived(
+          revocations.revokeRevivedTokens(
               plan.impact()
                   .consequences()
                   .filter(Consequences::isCompared)
                   .map(Consequences::leases),
-              folding));
+              listLimit));
       plan.impact()
           .consequences()
           .flatMap(found ->
               AccessTexts.destroyAdvice(
-                  found.access().stream().map(Consequences.AccessRow::change).toList(), ""))
+                  found.accessChanges().stream().map(Consequences.AccessRow::change).toList(), ""))
           .ifPresent(steps::add);
-      String lockout = ClientTexts.lockout(plan.target().program(), commands);
-      steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockout, folding));
+      String lockout = ClientTexts.lockout(plan.target().cliProgram(), commands);
+      steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockout, listLimit));
     }
     if (needsSpareKey) {
       steps.add(NEW_SPARE_KEY + CommandRenderer.plain().line("spare-key"));
@@ -168,18 +171,19 @@ final class NextSteps {
       export VAULT_ADDR=%s
       %s operator raft list-peers\
     """
-        .formatted(login(plan), word(plan.target().addressForCommands()), plan.target().program());
+        .formatted(
+            login(plan), word(plan.target().addressForCommands()), plan.target().cliProgram());
   }
 
   private static String login(RestorePlan plan) {
     List<String> kept = new ArrayList<>();
-    if (plan.impact().access().filter(Access::keepsKeys).isPresent()) {
+    if (plan.impact().operatorLogin().filter(OperatorLogin::keepsKeys).isPresent()) {
       kept.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
-    if (plan.impact().access().filter(Access::keepsRootTokens).isPresent()) {
+    if (plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
-    if (plan.oldCluster() == OldCluster.RUNS) {
+    if (plan.sourceState() == SourceClusterState.RUNS) {
       return (kept.isEmpty()
               ? ""
               : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))
@@ -193,9 +197,9 @@ final class NextSteps {
         : "This cluster kept its %s. %s".formatted(String.join(" and ", kept), old);
   }
 
-  private static String checks(RestoreResult result, Folding folding) {
-    return RestoreTexts.mounts(result.mounts(), folding)
-        + RestoreTexts.policies(result.policies(), folding);
+  private static String checks(RestoreResult result, ListLimit listLimit) {
+    return RestoreTexts.mounts(result.mounts(), listLimit)
+        + RestoreTexts.policies(result.policies(), listLimit);
   }
 
   private static String headline(RestoreResult result, String report) {
@@ -226,7 +230,7 @@ final class NextSteps {
       return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
     return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
-        + StageTexts.state(result.pause(), plan.target().program())
+        + StageTexts.describePauseState(result.pause(), plan.target().cliProgram())
         + "\n";
   }
 
@@ -234,7 +238,7 @@ final class NextSteps {
     Seal seal = comparison.target().seal();
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
-        + (comparison.target().openBao()
+        + (comparison.target().isOpenBao()
             ? " If a node was down during the restore, start it, let it catch up, and then restart it."
             : "")
         + (nodes.stream().anyMatch(Node::sharesAddress)
@@ -250,12 +254,12 @@ final class NextSteps {
   }
 
   static String name(Node node) {
-    return Printable.line("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
+    return Printable.escapeLine("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
   }
 
   private static List<String> completeNewCluster(
       ClusterComparison comparison, Node node, CommandRenderer commands) {
-    Seal seal = comparison.origin().seal();
+    Seal seal = comparison.snapshotOrigin().seal();
     return List.of(
         "%s Restart Vault on %s:\n  %s"
             .formatted(RestoreTexts.newSeal(comparison), name(node), restart(comparison, node)),
@@ -269,7 +273,7 @@ final class NextSteps {
             .formatted(
                 seal.isShamir() ? ", and unseal it with the same keys" : "",
                 commands
-                    .at(URI.create("https://OTHER_NODE:8200"))
+                    .withAddress(URI.create("https://OTHER_NODE:8200"))
                     .line("raft", "join", node.address().toString())));
   }
 
@@ -278,12 +282,12 @@ final class NextSteps {
     "ssh "
         + Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""))
         + " sudo systemctl restart "
-        + (comparison.target().openBao() ? "openbao" : "vault");
+        + (comparison.target().isOpenBao() ? "openbao" : "vault");
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
   private static String unseal(ClusterComparison comparison, Node node, Seal seal) {
-    return comparison.target().program()
+    return comparison.target().cliProgram()
         + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
         + (node.sharesAddress()
             ? Printable.shellWord(node.address().getScheme() + "://" + node.host() + ":PORT")

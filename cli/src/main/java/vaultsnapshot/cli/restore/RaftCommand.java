@@ -44,10 +44,10 @@ public record RaftCommand(CommandContext context) {
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
-      List<RaftPeer> peers = RaftApi.of(ClusterLogin.logIn(context, vault)).peers();
+      List<RaftPeer> peers = RaftApi.of(ClusterLogin.logIn(context, vault)).listPeers();
       if (json) {
         context.printData(
-            RecordJson.print(Json.of("peers", peers.stream().map(RecordJson::tree).toList()))
+            RecordJson.format(Json.of("peers", peers.stream().map(RecordJson::toObject).toList()))
                 .strip());
         return ExitCode.SUCCESS;
       }
@@ -75,7 +75,8 @@ public record RaftCommand(CommandContext context) {
       URI node = cluster.node().address();
       // Check that the node is a peer first, because Vault reports success even for an unknown node
       // ID.
-      List<String> members = RaftApi.of(cluster).peers().stream().map(RaftPeer::nodeId).toList();
+      List<String> members =
+          RaftApi.of(cluster).listPeers().stream().map(RaftPeer::nodeId).toList();
       if (!members.contains(nodeId)) {
         throw new ExplainedException(
             "The cluster at %s has no peer '%s'. Its peers are: %s"
@@ -107,18 +108,18 @@ public record RaftCommand(CommandContext context) {
       throws IOException, InterruptedException {
     VaultSettings settings = settings();
     URI node = settings.addresses().getFirst();
-    try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
+    try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
       if (settings.clientCertificate().isPresent()) {
-        context.note(
+        context.inform(
             "Sending your client certificate and its private key to %s, which uses them to reach the leader."
                 .formatted(node));
       }
       settings
-          .unused()
-          .describeSkippedCas()
+          .ignoredSettings()
+          .describeSkippedCaCertificates()
           .ifPresent(skipped ->
               context.warn("Warning: %s. They aren't sent to %s.".formatted(skipped, node)));
-      SealStatus before = SystemApi.of(vault).sealStatus(node);
+      SealStatus before = SystemApi.of(vault).readSealStatus(node);
       SystemApi.of(vault).join(node, leader);
       context.print(describeJoin(node, before));
       return ExitCode.SUCCESS;
@@ -145,7 +146,7 @@ public record RaftCommand(CommandContext context) {
   int bootstrap() throws IOException, InterruptedException {
     VaultSettings settings = settings();
     URI node = settings.addresses().getFirst();
-    try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
+    try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
       SystemApi.of(vault).bootstrap(node);
       context.print("Started the Raft cluster at " + node + ". Now join the other nodes.");
       return ExitCode.SUCCESS;

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.recovery.restore.consequences.Rotations;
-import vaultsnapshot.recovery.restore.consequences.Rotations.LostKey;
-import vaultsnapshot.recovery.restore.consequences.Rotations.Repair;
+import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
+import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.LostKey;
+import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.Repair;
 
 /**
  * The commands that a user can run after a restore to recover newer keys and passwords from the
@@ -16,18 +16,18 @@ import vaultsnapshot.recovery.restore.consequences.Rotations.Repair;
  *
  * @param backup the S3 URI or file path of the pre-restore backup
  */
-record RepairTexts(Rotations rotations, String backup, CommandRenderer commands) {
+record RepairTexts(RevertedCredentials credentials, String backup, CommandRenderer commands) {
   /** Returns the repair steps in order. A step that doesn't apply is an empty string. */
   List<String> steps() {
     return List.of(safeRepair(), newNamespaces(), replacedVersions());
   }
 
   private String safeRepair() {
-    if (rotations.pathsToRecover().isEmpty()) {
+    if (credentials.pathsToRecover().isEmpty()) {
       return "";
     }
     return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:"
-        + recover(rotations.pathsToRecover(), "--overwrite", "--old-credentials")
+        + recover(credentials.pathsToRecover(), "--overwrite", "--old-credentials")
         + "\nIf you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.";
   }
 
@@ -36,7 +36,7 @@ record RepairTexts(Rotations rotations, String backup, CommandRenderer commands)
    * Only OpenBao has namespaces.
    */
   private String newNamespaces() {
-    List<LostKey> keys = rotations.keys(Repair.IN_NEW_NAMESPACE);
+    List<LostKey> keys = credentials.lostKeys(Repair.IN_NEW_NAMESPACE);
     if (keys.isEmpty()) {
       return "";
     }
@@ -54,7 +54,7 @@ record RepairTexts(Rotations rotations, String backup, CommandRenderer commands)
       words.add("-namespace=" + namespace.substring(0, slash));
     }
     words.add(namespace.substring(slash + 1));
-    return commands.serverLine("bao", words);
+    return commands.vaultCliLine("bao", words);
   }
 
   /**
@@ -63,7 +63,7 @@ record RepairTexts(Rotations rotations, String backup, CommandRenderer commands)
    */
   private String replacedVersions() {
     List<String> paths =
-        rotations.keys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
+        credentials.lostKeys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
     if (paths.isEmpty()) {
       return "";
     }

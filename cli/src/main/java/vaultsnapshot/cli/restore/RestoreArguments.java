@@ -5,18 +5,18 @@ import java.util.Optional;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 
 /**
  * The options of {@code restore}.
  *
- * @param oldCluster what {@code --copy} or {@code --move} says about the snapshot's source cluster
+ * @param sourceState what {@code --copy} or {@code --move} says about the snapshot's source cluster
  */
 record RestoreArguments(
     boolean newCluster,
-    OldCluster oldCluster,
+    SourceClusterState sourceState,
     boolean noBackup,
-    Optional<String> confirmed,
+    Optional<String> confirmedHost,
     boolean dryRun,
     boolean decrypt,
     boolean skipDamagedLeases,
@@ -28,7 +28,7 @@ record RestoreArguments(
     HostConfirmation.require(
         context,
         comparison.target(),
-        confirmed,
+        confirmedHost,
         "replace this cluster's data",
         context.environment().text("CLUSTER_NAME").filter(_ -> comparison.acceptsClusterName()));
   }

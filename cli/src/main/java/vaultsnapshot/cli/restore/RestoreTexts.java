@@ -14,21 +14,21 @@ import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.Access;
 import vaultsnapshot.recovery.restore.Node;
+import vaultsnapshot.recovery.restore.OperatorLogin;
 import vaultsnapshot.recovery.restore.PlainRestore;
-import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestoreImpact;
+import vaultsnapshot.recovery.restore.RestorePayload;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -54,10 +54,10 @@ final class RestoreTexts {
       Optional<SafetyBackup> backup,
       Optional<String> clusterName,
       boolean listAll,
-      Folding folding) {
-    RewriteReport report = plan.replacement().report();
+      ListLimit listLimit) {
+    RewriteReport report = plan.payload().report();
     return header(snapshot, takenAt, plan, damage)
-        + effects(plan, backup.isPresent(), listAll, folding)
+        + effects(plan, backup.isPresent(), listAll, listLimit)
         + row("Downtime", "Requests fail while the cluster loads the snapshot.")
         + row(
             "Backup",
@@ -69,9 +69,12 @@ final class RestoreTexts {
                 .orElse("None"))
         + warnings(snapshot, plan, clusterName)
         + damage.inPlan()
-        + WarningTexts.report(report, folding)
-        + row("Converted", report.converted(), folding)
-        + row("Required", needed(plan.comparison()), String.join("\n", plan.needs()));
+        + WarningTexts.report(report, listLimit)
+        + row("Converted", report.converted(), listLimit)
+        + row(
+            "Required",
+            describeKeysNeeded(plan.comparison()),
+            String.join("\n", plan.externalRequirements()));
   }
 
   /** Returns what the user must see at the prompt, if the start of the plan has scrolled away. */
@@ -79,7 +82,7 @@ final class RestoreTexts {
     String source =
         takenAt
             .map(time -> "the snapshot of " + Times.withAge(time, Instant.now()))
-            .orElseGet(() -> Printable.line(snapshot.location()));
+            .orElseGet(() -> Printable.escapeLine(snapshot.location()));
 
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -87,7 +90,8 @@ final class RestoreTexts {
             .formatted(plan.target().address(), source));
     plan.impact()
         .consequences()
-        .ifPresent(found -> lines.addAll(new ConsequenceTexts(found, false, Folding.NONE).recap()));
+        .ifPresent(
+            found -> lines.addAll(new ConsequenceTexts(found, false, ListLimit.NONE).recap()));
     String lost = lost(plan, LostItems::summary);
     lines.add(lost.isEmpty() ? "" : "Lost: " + lost);
     lines.add(SettingsTexts.inPlan(plan));
@@ -105,7 +109,7 @@ final class RestoreTexts {
             snapshot.location(),
             "%s, %s, Raft index %d"
                 .formatted(
-                    damage.condition(),
+                    damage.integritySummary(),
                     Amounts.size(snapshot.sizeBytes()),
                     comparison.meta().index()))
         + row("Taken", takenAt.map(time -> Times.withAge(time, Instant.now())).orElse("unknown"))
@@ -124,17 +128,20 @@ final class RestoreTexts {
 
   /** Returns the rows that say what the restore loses, breaks or reopens, and what is unknown. */
   private static String effects(
-      RestorePlan plan, boolean hasBackup, boolean listAll, Folding folding) {
+      RestorePlan plan, boolean hasBackup, boolean listAll, ListLimit listLimit) {
     RestoreImpact impact = plan.impact();
     Optional<ConsequenceTexts> consequences =
-        impact.consequences().map(found -> new ConsequenceTexts(found, listAll, folding));
+        impact.consequences().map(found -> new ConsequenceTexts(found, listAll, listLimit));
     return consequences.map(ConsequenceTexts::access).orElse("")
-        + row("Lost", lost(plan, LostItems::inPlan), impact.isCompared() ? "" : lostUnseen(plan))
+        + row(
+            "Lost",
+            lost(plan, LostItems::inPlan),
+            impact.isCompared() ? "" : genericLossWarnings(plan))
         + consequences
             .map(texts -> texts.rows(hasBackup, impact.backupIsNewer(), plan.isRewritten()))
             .orElse("")
-        + row("Unchecked", tampering(plan), unchecked(plan, hasBackup))
-        + row("Login", impact.access().map(RestoreTexts::login).orElse(""));
+        + row("Unchecked", tamperingWarning(plan), uncheckedWarning(plan, hasBackup))
+        + row("Login", impact.operatorLogin().map(RestoreTexts::login).orElse(""));
   }
 
   private static String warnings(
@@ -144,37 +151,39 @@ final class RestoreTexts {
         "Warning",
         otherCluster(snapshot, comparison, clusterName),
         CopyOrMove.warning(plan),
-        otherServer(comparison, plan.replacement()),
-        sealable(plan),
-        DeclarationTexts.inPlan(plan.impact()),
+        compatibilityWarning(comparison, plan.payload()),
+        selfSealedNamespacesWarning(plan),
+        ConfigConflictTexts.inPlan(plan.impact()),
         SettingsTexts.inPlan(plan),
         sharedAddress(plan),
-        silentNodes(plan),
+        unavailableNodesWarning(plan),
         plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")));
   }
 
   /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */
-  static String mounts(MountCheck check, Folding folding) {
-    List<String> silent = new ArrayList<>();
-    check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
-    String mounts = row("Failing", silent, folding);
-    silent.clear();
+  static String mounts(MountCheck check, ListLimit listLimit) {
+    List<String> unavailable = new ArrayList<>();
+    check
+        .errorsByMount()
+        .forEach((path, error) -> unavailable.add(Printable.escapeLine(path + ": " + error)));
+    String mounts = row("Failing", unavailable, listLimit);
+    unavailable.clear();
     if (check.hasUntainted()) {
-      silent.add(
+      unavailable.add(
           "Install and register the correct plugin versions for these mounts, then restart"
               + " the active node. See its log for details.");
     }
     if (check.hasTainted()) {
-      silent.add(
+      unavailable.add(
           "A 'tainted' error means that the mount was being disabled or moved when the snapshot was taken. To recover its data, run 'recover' with an earlier snapshot.");
     }
     String where =
-        check.unchecked().contains("")
+        check.uncheckedNamespaces().contains("")
             ? ""
-            : " in " + Printable.line(String.join(", ", check.unchecked()));
+            : " in " + Printable.escapeLine(String.join(", ", check.uncheckedNamespaces()));
     return mounts
-        + row("", silent.toArray(String[]::new))
-        + (check.unchecked().isEmpty()
+        + row("", unavailable.toArray(String[]::new))
+        + (check.uncheckedNamespaces().isEmpty()
             ? ""
             : ("The secrets engines and auth methods%s weren't checked, because your token"
                     + " can't list them after the restore. Check that they work.\n")
@@ -182,22 +191,24 @@ final class RestoreTexts {
   }
 
   /** Returns the rows about policies that the server can't parse, or that couldn't be checked. */
-  static String policies(PolicyCheck check, Folding folding) {
+  static String policies(PolicyCheck check, ListLimit listLimit) {
     List<String> broken = new ArrayList<>();
-    check.broken().forEach((path, error) -> broken.add(Printable.line(path + ": " + error)));
+    check
+        .errorsByPolicy()
+        .forEach((path, error) -> broken.add(Printable.escapeLine(path + ": " + error)));
     String advice =
         broken.isEmpty()
             ? ""
             : "The server can't parse these policies, so it rejects all tokens that have them. Fix the policies and write them again. To read them, run 'vault-snapshot open' with the Vault or OpenBao version that took the snapshot.";
-    return row("Broken", broken, folding)
+    return row("Broken", broken, listLimit)
         + row("", advice)
-        + (check.complete()
+        + (check.isComplete()
             ? ""
             : "Not all policies were checked for syntax errors, because your token can't read them after the restore.\n");
   }
 
   private static String kind(RestorePlan plan) {
-    return switch (plan.oldCluster()) {
+    return switch (plan.sourceState()) {
       case RUNS ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
       case IS_GONE ->
@@ -217,32 +228,35 @@ final class RestoreTexts {
     String written =
         plan.impact()
             .consequences()
-            .flatMap(found -> found.items().map(items -> new LostItems(items, found.access())))
+            .flatMap(found ->
+                found.itemChanges().map(items -> new LostItems(items, found.accessChanges())))
             .map(wording)
             .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
-    if (comparison.source() == ClusterComparison.Source.TARGET) {
+    if (comparison.source() == ClusterComparison.SourceRelation.TARGET) {
       return written;
     }
     String all =
         comparison.target().contents().isEmpty()
             ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
-    String data = comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all;
+    String data =
+        comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES ? written : all;
     return (data + "\n" + lostLogins(plan)).strip();
   }
 
   private static String lostLogins(RestorePlan plan) {
-    if (plan.oldCluster() == OldCluster.RUNS) {
+    if (plan.sourceState() == SourceClusterState.RUNS) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
-    if (!plan.isRewritten() && plan.comparison().source() == ClusterComparison.Source.OTHER_NODES) {
+    if (!plan.isRewritten()
+        && plan.comparison().source() == ClusterComparison.SourceRelation.OTHER_NODES) {
       return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
     }
     if (!plan.isRewritten()) {
       return "This cluster's unseal or recovery keys will stop working, and so will its tokens, including root tokens. It gets the snapshot's keys, tokens and autopilot settings instead.";
     }
-    return plan.impact().access().filter(Access::keepsRootTokens).isPresent()
+    return plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()
         ? "This cluster's root tokens stay valid. All its other tokens and credentials will"
             + " stop working, unless they are in the snapshot."
         : "All of this cluster's tokens and credentials will stop working, unless they are"
@@ -253,11 +267,11 @@ final class RestoreTexts {
    * Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot
    * with the current data.
    */
-  private static String lostUnseen(RestorePlan plan) {
+  private static String genericLossWarnings(RestorePlan plan) {
     return (plan.target().contents().hasNoEngines()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + (plan.oldCluster() == OldCluster.RUNS ? "Secret IDs" : "Tokens and secret IDs")
+        + (plan.sourceState() == SourceClusterState.RUNS ? "Secret IDs" : "Tokens and secret IDs")
         + " that were revoked after the snapshot will be valid again.";
   }
 
@@ -266,19 +280,21 @@ final class RestoreTexts {
    * server skips its check with {@code --new-cluster}, which forces the restore, and can't detect
    * tampering in a re-encrypted snapshot, which has new checksums.
    */
-  private static String tampering(RestorePlan plan) {
-    return !plan.impact().isAuthentic() && (plan.comparison().newCluster() || plan.isRewritten())
+  private static String tamperingWarning(RestorePlan plan) {
+    return !plan.impact().isAuthentic()
+            && (plan.comparison().hasNewClusterOption() || plan.isRewritten())
         ? "The snapshot wasn't checked for tampering, and the server won't check it either."
         : "";
   }
 
-  private static String unchecked(RestorePlan plan, boolean hasBackup) {
+  private static String uncheckedWarning(RestorePlan plan, boolean hasBackup) {
     RestoreImpact impact = plan.impact();
-    String reason = impact.whySkipped().map(Printable::line).orElse("");
-    if (impact.isCompared() || plan.oldCluster() == OldCluster.RUNS) {
+    String reason = impact.whySkipped().map(Printable::escapeLine).orElse("");
+    if (impact.isCompared() || plan.sourceState() == SourceClusterState.RUNS) {
       return reason;
     }
-    boolean hasCurrentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
+    boolean hasCurrentData =
+        plan.comparison().source() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
     return (hasCurrentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
@@ -293,8 +309,8 @@ final class RestoreTexts {
         + reason;
   }
 
-  private static String login(Access access) {
-    if (!access.tokenEnds()) {
+  private static String login(OperatorLogin access) {
+    if (!access.invalidatesToken()) {
       return "";
     }
     String ends = "Your current token will stop working after the restore.";
@@ -316,18 +332,18 @@ final class RestoreTexts {
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
-        + Printable.line(String.join(", ", logins));
+        + Printable.escapeLine(String.join(", ", logins));
   }
 
   /**
    * Returns a warning about nodes that are down, sealed or unreachable, because restarting other
    * nodes after the restore could then cost the cluster its quorum.
    */
-  static String silentNodes(RestorePlan plan) {
-    return plan.silentNodes().isEmpty()
+  static String unavailableNodesWarning(RestorePlan plan) {
+    return plan.unavailableNodes().isEmpty()
         ? ""
         : "These nodes are down, sealed or unreachable from this machine: %s. While a node is down or sealed, restarting another one can cost the cluster its quorum. Before you restart any other node, make sure that these are running and unsealed, or replace them (docs/outage/node-lost.md)."
-            .formatted(Printable.line(String.join(", ", plan.silentNodes())));
+            .formatted(Printable.escapeLine(String.join(", ", plan.unavailableNodes())));
   }
 
   /**
@@ -343,8 +359,10 @@ final class RestoreTexts {
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
-  static String sealable(RestorePlan plan) {
-    return plan.sealable().stream().map(StageTexts::sealable).collect(Collectors.joining("\n"));
+  static String selfSealedNamespacesWarning(RestorePlan plan) {
+    return plan.selfSealedNamespaces().stream()
+        .map(StageTexts::selfSealedNamespacesWarning)
+        .collect(Collectors.joining("\n"));
   }
 
   /**
@@ -357,12 +375,12 @@ final class RestoreTexts {
       return "The snapshot claims this cluster's ID, but has none of this cluster's keys.\n"
           + MAY_BE_FORGED;
     }
-    if (comparison.source() == ClusterComparison.Source.TARGET
+    if (comparison.source() == ClusterComparison.SourceRelation.TARGET
         || comparison.target().contents().isEmpty()) {
       return "";
     }
     String nodes = String.join(", ", comparison.meta().nodes());
-    if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
+    if (comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES) {
       return "The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot."
           .formatted(nodes);
     }
@@ -380,16 +398,16 @@ final class RestoreTexts {
    * Warns of general risks of restoring into another product or cluster, where the CLI can't list
    * the affected items.
    */
-  private static String otherServer(ClusterComparison comparison, Replacement replacement) {
-    if (replacement instanceof PlainRestore) {
+  private static String compatibilityWarning(ClusterComparison comparison, RestorePayload payload) {
+    if (payload instanceof PlainRestore) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
       // Warn that the source cluster must be stopped. The snapshot records that cluster's active
       // node, so the target's standbys would contact it, be told that they aren't members, and
       // leave the target cluster.
-      return comparison.source() != ClusterComparison.Source.TARGET
-              && !comparison.target().openBao()
+      return comparison.source() != ClusterComparison.SourceRelation.TARGET
+              && !comparison.target().isOpenBao()
               && comparison.target().addresses().size() > 1
           ? "Stop the source cluster's nodes before you restore, or use --copy. If those nodes are still running, this cluster's standbys will connect to them and leave this cluster."
           : "";
@@ -406,15 +424,17 @@ final class RestoreTexts {
    * S3 metadata.
    */
   static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
-    return snapshot.cluster().orElse("nodes " + String.join(", ", comparison.meta().nodes()));
+    return snapshot
+        .clusterDescription()
+        .orElse("nodes " + String.join(", ", comparison.meta().nodes()));
   }
 
   /**
    * Returns the unseal keys or seal configuration that the cluster will need after the restore, if
    * they differ from its current ones.
    */
-  private static String needed(ClusterComparison comparison) {
-    return comparison.newCluster() && comparison.origin().seal().isShamir()
+  private static String describeKeysNeeded(ClusterComparison comparison) {
+    return comparison.hasNewClusterOption() && comparison.snapshotOrigin().seal().isShamir()
         ? ("The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison))
             .strip()
         : newSeal(comparison);
@@ -439,8 +459,8 @@ final class RestoreTexts {
    */
   static String newSeal(ClusterComparison comparison) {
     Seal current = comparison.target().seal();
-    Seal seal = comparison.origin().seal();
-    if (comparison.needsRewriting() || !comparison.changesKey()) {
+    Seal seal = comparison.snapshotOrigin().seal();
+    if (comparison.needsRewriting() || !comparison.changesSealKey()) {
       return "";
     }
     if (!seal.isFound()) {

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.Access;
+import vaultsnapshot.recovery.restore.OperatorLogin;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
@@ -24,12 +24,12 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    *
    * @param changes empty if the snapshot wasn't compared with the cluster's previous data
    */
-  List<String> revived(Optional<LeaseChanges> changes, Folding folding) {
+  List<String> revokeRevivedTokens(Optional<LeaseChanges> changes, ListLimit listLimit) {
     return changes
         .map(known ->
             List.of(
                 revivedRootTokens(known.revivedRootTokens()),
-                revivedTokens(known.revived(), folding)))
+                revivedTokens(known.revived(), listLimit)))
         .orElse(
             List.of(
                 "Revoke any tokens and secret IDs that you revoked after the snapshot was taken, because they are valid again."));
@@ -44,18 +44,18 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
                 .collect(Collectors.joining());
   }
 
-  private String revivedTokens(List<Lease> tokens, Folding folding) {
+  private String revivedTokens(List<Lease> tokens, ListLimit listLimit) {
     if (tokens.isEmpty()) {
       return "";
     }
-    if (folding.showsAll() || tokens.size() <= MAX_COMMANDS) {
+    if (listLimit.showsAll() || tokens.size() <= MAX_COMMANDS) {
       return "These tokens were revoked, used up or lost in an earlier restore, and are valid again. Revoke those that must stay invalid, along with their child tokens and leases:"
           + tokens.stream().map(this::revokeLease).collect(Collectors.joining());
     }
     return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke -sync ID' for each. Otherwise, 'lease revoke -sync -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
         .formatted(
             tokens.size(),
-            target.program(),
+            target.cliProgram(),
             SafeText.words(tokens.stream().map(Lease::path).distinct().sorted().toList()));
   }
 
@@ -65,7 +65,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
       words.add("-namespace=" + lease.namespace());
     }
     words.add(lease.id());
-    return commands.serverLine(target.program(), words);
+    return commands.vaultCliLine(target.cliProgram(), words);
   }
 
   /**
@@ -73,10 +73,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  String carriedOver(Access access) {
-    List<RootTokens.Token> tokens = access.carriedOver();
+  String revokeKeptRootTokens(OperatorLogin access) {
+    List<RootTokens.Token> tokens = access.keptRootTokens();
     boolean isOnlyInitialToken =
-        target.contents().isEmpty() && tokens.stream().allMatch(access::isOwn);
+        target.contents().isEmpty() && tokens.stream().allMatch(access::isOperatorToken);
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
@@ -87,7 +87,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
             .map(token ->
                 revokeRootToken(
                     token,
-                    access.isOwn(token)
+                    access.isOperatorToken(token)
                         ? " (your current token: keep it unless you have another way to log in)"
                         : ""))
             .collect(Collectors.joining());
@@ -99,8 +99,8 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
             token.createdAt(),
             remark,
             commands
-                .serverLine(
-                    target.program(), List.of("token", "revoke", "-accessor", token.accessor()))
+                .vaultCliLine(
+                    target.cliProgram(), List.of("token", "revoke", "-accessor", token.accessor()))
                 .strip());
   }
 }

@@ -3,8 +3,8 @@ package vaultsnapshot.cli.restore;
 import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.recovery.restore.ClusterSettings;
 import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.SettingsImpact;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 
 /** The warning and the next steps for the cluster's own encryption key and autopilot settings. */
@@ -19,20 +19,20 @@ final class SettingsTexts {
   }
 
   static List<String> steps(RestorePlan plan, CommandRenderer commands) {
-    ClusterSettings settings = plan.impact().settings();
-    String program = plan.target().program();
+    SettingsImpact settings = plan.impact().settings();
+    String program = plan.target().cliProgram();
     List<String> steps = new ArrayList<>();
     if (settings.revertsRotation()) {
       steps.add(
           "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Until then, add --no-backup to any 'restore', including a rollback. If the key wasn't exposed, rotate it again:"
-              + commands.serverLine(program, List.of("operator", "rotate")));
+              + commands.vaultCliLine(program, List.of("operator", "rotate")));
     }
     if (!settings.autopilot().isEmpty()) {
       List<String> words = new ArrayList<>(List.of("write", "sys/" + Autopilot.NAME));
       settings.autopilot().forEach((name, value) -> words.add(name + "=" + value));
       steps.add(
           "This cluster kept its own autopilot settings. After all nodes have joined, apply the snapshot's:"
-              + commands.serverLine(program, words));
+              + commands.vaultCliLine(program, words));
     }
     return steps;
   }

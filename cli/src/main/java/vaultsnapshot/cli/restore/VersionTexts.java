@@ -4,7 +4,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 
@@ -17,15 +17,15 @@ final class VersionTexts {
    * string. The server upgrades the restored data again.
    */
   static String inPlan(RestorePlan plan) {
-    ServerVersion snapshot = plan.replacement().incoming().version();
+    ServerVersion snapshot = plan.payload().incomingSnapshot().version();
     // An upgrade often replaces all nodes, so the cluster's own snapshot can list other ones.
     boolean isInPlace =
-        plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER
-            && plan.oldCluster() != OldCluster.RUNS;
+        plan.comparison().source() != ClusterComparison.SourceRelation.OTHER_CLUSTER
+            && plan.sourceState() != SourceClusterState.RUNS;
     if (!isInPlace || !snapshot.isOlderThan(plan.target().version())) {
       return "";
     }
-    return Printable.line(
+    return Printable.escapeLine(
         "This doesn't roll back the upgrade from %s: see docs/outage/upgrade-failed.md"
             .formatted(snapshot));
   }
@@ -35,7 +35,7 @@ final class VersionTexts {
     for (TargetWarning warning : plan.warnings()) {
       if (warning instanceof TargetWarning.NewerSnapshot newer) {
         return Optional.of(
-            Printable.line(
+            Printable.escapeLine(
                 "If no node becomes active, install %s on every node, because %s may be unable to use the snapshot's newer data. Then restart and unseal the nodes."
                     .formatted(newer.snapshot(), newer.server())));
       }

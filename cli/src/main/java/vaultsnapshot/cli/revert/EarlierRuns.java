@@ -60,22 +60,23 @@ public final class EarlierRuns {
       RunDirectory directory, String clusterId, Instant started, String reminder, String command) {}
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
-  public static List<String> between(CommandContext context, Period period) {
-    return between(context, period, /* withCommands= */ true);
+  public static List<String> remindersBetween(CommandContext context, Period period) {
+    return remindersBetween(context, period, /* withCommands= */ true);
   }
 
   /** Only names the files, because a script may run the first command that a refusal prints. */
-  public static List<String> forRefusal(CommandContext context, Period period) {
-    return between(context, period, /* withCommands= */ false);
+  public static List<String> remindersWithoutCommands(CommandContext context, Period period) {
+    return remindersBetween(context, period, /* withCommands= */ false);
   }
 
-  private static List<String> between(CommandContext context, Period period, boolean withCommands) {
+  private static List<String> remindersBetween(
+      CommandContext context, Period period, boolean withCommands) {
     return StateDirectory.candidates(context).stream()
-        .flatMap(parent -> between(parent, period, withCommands).stream())
+        .flatMap(parent -> remindersBetween(parent, period, withCommands).stream())
         .toList();
   }
 
-  static List<String> between(Path parent, Period period, boolean withCommands) {
+  static List<String> remindersBetween(Path parent, Period period, boolean withCommands) {
     List<String> all =
         Stream.ofNullable(parent.toFile().listFiles())
             .flatMap(Stream::of)
@@ -121,14 +122,15 @@ public final class EarlierRuns {
               .formatted(
                   started.truncatedTo(ChronoUnit.SECONDS),
                   valueOf(RevertInstructions.PATHS, text)
-                      .map(paths -> " for " + Printable.line(paths))
+                      .map(paths -> " for " + Printable.escapeLine(paths))
                       .orElse(""),
                   Printable.shellWord(file.toString()));
       String quoted =
           command.find()
               ? " To revert that run%s\n  %s"
                   .formatted(
-                      Printable.line(command.group(1)), Printable.line(command.group(2).strip()))
+                      Printable.escapeLine(command.group(1)),
+                      Printable.escapeLine(command.group(2).strip()))
               : "";
       return valueOf(RevertInstructions.CLUSTER, text)
           .map(id -> new Run(directory, id, started, reminder, quoted));

@@ -49,7 +49,7 @@ final class PlannedPaths {
       return List.of();
     }
     try {
-      return Json.object(Files.readString(directory.plannedPaths())).stream()
+      return Json.parseObject(Files.readString(directory.plannedPaths())).stream()
           .flatMap(json -> Json.texts(json, FIELD).stream())
           .map(FullPath::new)
           .toList();
@@ -63,6 +63,7 @@ final class PlannedPaths {
     FullPath tunedMount = new FullPath(TUNING.matcher(path.text()).replaceFirst("$1"));
     ItemRef item = new ItemRef(path.text(), path, List.of(tunedMount));
     return selection.wantsPartOf(path)
-        || path.selfAndParentFolders().stream().anyMatch(mount -> selection.wantsWith(mount, item));
+        || path.selfAndParents().stream()
+            .anyMatch(mount -> selection.wantsItemOfDeletedMount(mount, item));
   }
 }

@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * How to revert a run, for the terminal and for {@code revert.txt}.
  *
- * @param otherValues the overwritten KV secrets for which no step has a command, with their former
- *     versions
- * @param otherAccess the created access for which no step has a command
+ * @param secretsWithoutCommand the overwritten KV secrets for which no step has a command, with
+ *     their former versions
+ * @param accessWithoutCommand the created access for which no step has a command
  * @param created the other created items and mounts, which no step deletes
  */
 record RevertInstructions(
     List<RevertStep> steps,
-    List<String> otherValues,
-    List<Access> otherAccess,
+    List<String> secretsWithoutCommand,
+    List<Access> accessWithoutCommand,
     List<String> created) {
   static final String CLUSTER = "Cluster ID: ";
   static final String STARTED = "Started: ";
@@ -36,13 +36,13 @@ record RevertInstructions(
   }
 
   boolean isWorthSaving() {
-    return !steps.isEmpty() || !otherValues.isEmpty();
+    return !steps.isEmpty() || !secretsWithoutCommand.isEmpty();
   }
 
   /** Returns the paragraphs to print. Commands are omitted only if the file has them. */
   List<String> forTerminal(boolean isSaved) {
     return paragraphs(
-        isSaved ? MAX_SHOWN : Integer.MAX_VALUE, paths -> Problems.firstOf(paths, ", "));
+        isSaved ? MAX_SHOWN : Integer.MAX_VALUE, paths -> InputProblems.joinFirstTen(paths, ", "));
   }
 
   List<String> forFile() {
@@ -63,10 +63,10 @@ record RevertInstructions(
                   ? "\n%s has %d more.".formatted(RunDirectory.INSTRUCTIONS, omitted)
                   : ""));
     }
-    if (!otherValues.isEmpty()) {
+    if (!secretsWithoutCommand.isEmpty()) {
       paragraphs.add(
           "These secrets have no rollback command. If this run changed them by mistake, write their former versions back by hand: "
-              + list.apply(otherValues));
+              + list.apply(secretsWithoutCommand));
     }
     // Without other instructions, nothing suggests that the run can be reverted.
     if (!created.isEmpty() && isWorthSaving()) {
@@ -74,7 +74,7 @@ record RevertInstructions(
           "What this run created or undeleted stays after a revert. If the run was a mistake, review these paths: "
               + list.apply(created));
     }
-    if (!otherAccess.isEmpty()) {
+    if (!accessWithoutCommand.isEmpty()) {
       List<String> granting = accessPaths(/* mayDeny= */ false);
       List<String> denying = accessPaths(/* mayDeny= */ true);
       paragraphs.add(
@@ -91,7 +91,7 @@ record RevertInstructions(
   }
 
   private List<String> accessPaths(boolean mayDeny) {
-    return otherAccess.stream()
+    return accessWithoutCommand.stream()
         .filter(access -> access.mayDeny() == mayDeny)
         .map(Access::path)
         .toList();

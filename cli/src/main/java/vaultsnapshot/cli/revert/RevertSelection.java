@@ -23,9 +23,9 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    * Ends each line of the run's {@code --paths} file. {@code undo} accepts that such a path matches
    * no change, and reverts a run if all lines have it.
    */
-  public static final String MARK = "  # written or attempted";
+  public static final String REVERT_LINE_SUFFIX = "  # written or attempted";
 
-  RevertSelection only(Set<FullPath> written) {
+  RevertSelection limitedTo(Set<FullPath> written) {
     return new RevertSelection(
         namespace, changes.stream().filter(change -> written.contains(change.path())).toList());
   }
@@ -34,28 +34,28 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new Plan(changes, List.of(), List.of(), 0).replacesData();
   }
 
-  List<String> mountsInTheWay() {
-    return words(RevertRules::leavesMountInTheWay);
+  List<String> mountsBlockingUndo() {
+    return words(RevertRules::movesMountAside);
   }
 
-  List<String> namesInTheWay() {
-    return words(RevertRules::leavesNameInTheWay);
+  List<String> namesBlockingUndo() {
+    return words(RevertRules::takesAnotherItemsName);
   }
 
   private List<String> words(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
-        .map(change -> SafeText.word(change.path().typedIn(namespace)))
+        .map(change -> SafeText.word(change.path().relativeTo(namespace)))
         .toList();
   }
 
   List<String> lines() {
     return changes.stream()
         .flatMap(change -> change.writtenPaths().stream())
-        .filter(path -> path.text().startsWith(FullPath.prefixOf(namespace)))
+        .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
         .distinct()
         .sorted()
-        .map(path -> "~ " + Printable.shellWord(path.typedIn(namespace)) + MARK)
+        .map(path -> "~ " + Printable.shellWord(path.relativeTo(namespace)) + REVERT_LINE_SUFFIX)
         .toList();
   }
 
@@ -67,7 +67,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new SuggestedUndo(
             before.toString(),
             after.map(Path::toString),
-            typeable(RevertRules::needsOwnPath),
+            typeable(RevertRules::needsExactPath),
             typeable(change -> after.isPresent() && RevertRules.needsOldCredentials(change)),
             /* exact= */ false,
             Exclusions.NONE,

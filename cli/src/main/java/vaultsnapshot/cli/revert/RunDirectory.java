@@ -34,11 +34,11 @@ record RunDirectory(Path path) {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     StateDirectory.create(parent);
-    String stamp = SnapshotName.stamp(now);
+    String stamp = SnapshotName.formatTime(now);
     for (int number = 1; true; number++) {
       try {
         Path created = Files.createDirectory(parent.resolve(stamp + "-" + number), ownerOnly);
-        DiskSync.directory(parent);
+        DiskSync.syncDirectory(parent);
         return new RunDirectory(created);
       } catch (FileAlreadyExistsException taken) {
         // Another run started in the same second, so try the next number.
@@ -46,11 +46,11 @@ record RunDirectory(Path path) {
     }
   }
 
-  Path before() {
+  Path beforeSnapshot() {
     return path.resolve("before.snap");
   }
 
-  Path after() {
+  Path afterSnapshot() {
     return path.resolve("after.snap");
   }
 
@@ -71,9 +71,9 @@ record RunDirectory(Path path) {
     Path temporary = Files.createTempFile(path, ".", ".tmp");
     try {
       Files.write(temporary, (text + "\n").getBytes(StandardCharsets.UTF_8));
-      DiskSync.file(temporary);
+      DiskSync.syncFile(temporary);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DiskSync.directory(path);
+      DiskSync.syncDirectory(path);
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -85,10 +85,10 @@ record RunDirectory(Path path) {
    */
   OutputStream openSnapshot(Path file) throws IOException {
     long room = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
-    return limited(openPrivate(file), file.equals(before()) ? room / 2 : room);
+    return limitSize(openPrivate(file), file.equals(beforeSnapshot()) ? room / 2 : room);
   }
 
-  static OutputStream limited(OutputStream file, long maxBytes) {
+  static OutputStream limitSize(OutputStream file, long maxBytes) {
     return new FilterOutputStream(file) {
       private long written;
 
@@ -111,14 +111,14 @@ record RunDirectory(Path path) {
   }
 
   long sizeBytes() {
-    return Stream.of(before(), after(), pathFile(), plannedPaths(), instructions())
+    return Stream.of(beforeSnapshot(), afterSnapshot(), pathFile(), plannedPaths(), instructions())
         .mapToLong(file -> file.toFile().length())
         .sum();
   }
 
   /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
   void delete() {
-    Stream.of(before(), pathFile(), plannedPaths(), instructions(), path)
+    Stream.of(beforeSnapshot(), pathFile(), plannedPaths(), instructions(), path)
         .forEach(file -> file.toFile().delete());
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Lets the user revert a run of {@code recover} or {@code undo}. Start reading at {@link
- * vaultsnapshot.cli.revert.RunBackup}.
+ * vaultsnapshot.cli.revert.RevertRecorder}.
  */
 @NullMarked
 package vaultsnapshot.cli.revert;

@@ -16,25 +16,25 @@ import vaultsnapshot.core.tasks.Task;
 
 /** The snapshots that this program stored under a cluster's S3 prefix. They are listed once. */
 final class CatalogHistory implements SnapshotHistory {
-  private final CatalogConnection store;
+  private final CatalogConnection connection;
   private final Map<Entry, ListedSnapshot> listed = new HashMap<>();
-  private final Task<List<Entry>> entries = Task.once(this::list);
+  private final Task<List<Entry>> entries = Task.memoize(this::list);
 
-  CatalogHistory(CatalogConnection store) {
-    this.store = store;
+  CatalogHistory(CatalogConnection connection) {
+    this.connection = connection;
   }
 
   private List<Entry> list() throws IOException, InterruptedException {
     List<Entry> all = new ArrayList<>();
-    for (ListedSnapshot snapshot : store.catalog().list()) {
+    for (ListedSnapshot snapshot : connection.catalog().list()) {
       SnapshotName name = snapshot.name();
       all.add(
           new Entry(
               name.key(),
-              store.settings().location(name.key()),
+              connection.settings().location(name.key()),
               name.scheduledAt(),
               snapshot.sizeBytes(),
-              name.beforeRestore(),
+              name.isPreRestoreBackup(),
               snapshot.isArchived()));
       listed.put(all.getLast(), snapshot);
     }
@@ -50,12 +50,12 @@ final class CatalogHistory implements SnapshotHistory {
   @Override
   public Optional<Instant> takenAt(Entry entry) throws IOException, InterruptedException {
     SnapshotName name = listingOf(entry).name();
-    return store.catalog().find(name).map(object -> ObjectMetadata.takenAt(name, object));
+    return connection.catalog().find(name).map(object -> ObjectMetadata.takenAt(name, object));
   }
 
   @Override
   public Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException {
-    return listingOf(entry).whyNotReadable(store.catalog());
+    return listingOf(entry).whyNotReadable(connection.catalog());
   }
 
   private ListedSnapshot listingOf(Entry entry) {
@@ -64,21 +64,22 @@ final class CatalogHistory implements SnapshotHistory {
 
   @Override
   public SelectedSnapshot select(Entry entry) throws IOException, InterruptedException {
-    return SnapshotInBucket.select(store, entry.name());
+    return SnapshotInBucket.select(connection, entry.name());
   }
 
   @Override
-  public String notFound(CommandContext context) throws InterruptedException {
-    return store.notFound(context);
+  public String noSnapshotMessage(CommandContext context) throws InterruptedException {
+    return connection.noSnapshotMessage(context);
   }
 
   @Override
-  public Optional<String> describeOthers(CommandContext context) throws InterruptedException {
-    return OtherSnapshots.beside(context, store);
+  public Optional<String> describeIgnoredSnapshots(CommandContext context)
+      throws InterruptedException {
+    return OtherToolHints.describeUnderClusterPrefix(context, connection);
   }
 
   @Override
   public void close() {
-    store.close();
+    connection.close();
   }
 }

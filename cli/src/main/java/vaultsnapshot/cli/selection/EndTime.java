@@ -49,13 +49,14 @@ public record EndTime(TypedLine line, CommandContext context) {
   }
 
   private static boolean isDated(String argument) {
-    return TimeConverter.endOf(argument).isPresent() && SnapshotFile.find(argument).isEmpty();
+    return TimeConverter.parseUpperBound(argument).isPresent()
+        && SnapshotFile.find(argument).isEmpty();
   }
 
   private void requireClearDay(String from, int toIndex) throws InvalidInputException {
     String to = line.word(toIndex);
     String today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC).toString();
-    Optional<Instant> end = TimeConverter.timeOfDay(TimeConverter.onDay(today, to));
+    Optional<Instant> end = TimeConverter.parseDateTime(TimeConverter.onDay(today, to));
     if (end.isEmpty()) {
       return; // The conversion refuses a time such as 25:00.
     }

@@ -41,7 +41,7 @@ public final class FutureTime {
    * and the command then uses the newest snapshot.
    */
   static void check(CommandContext context, String argument) throws InvalidInputException {
-    if (context.terminal()) {
+    if (context.isInteractive()) {
       refuseAsStart(context, "Invalid arguments", argument);
     } else if (isFuture(context, argument)) {
       context.warn("Warning: %s. Using the newest snapshot.".formatted(explain(context, argument)));
@@ -50,10 +50,10 @@ public final class FutureTime {
 
   private static boolean isFuture(CommandContext context, String argument) {
     Instant now = context.clock().instant();
-    if (TimeConverter.timeOfDay(argument).isPresent()) {
-      return TimeConverter.timeOfDay(argument).get().isAfter(now.plus(TOLERANCE));
+    if (TimeConverter.parseDateTime(argument).isPresent()) {
+      return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
     }
-    return TimeConverter.endOf(argument).isPresent()
+    return TimeConverter.parseUpperBound(argument).isPresent()
         && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EARLIEST_ZONE));
   }
 

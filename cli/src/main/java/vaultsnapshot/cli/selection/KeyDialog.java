@@ -36,15 +36,16 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
       context.warn(text(notice));
     } else if (notice instanceof UnsealNotice.UsesServiceKey(String name)) {
-      context.note(context.dialog().kindOfKey(name), text(notice));
+      context.inform(context.outputState().textKindForKey(name), text(notice));
     } else {
-      context.note(text(notice));
+      context.inform(text(notice));
     }
   }
 
   private static String text(UnsealNotice notice) {
     return switch (notice) {
-      case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
+      case UnsealNotice.UsesServiceKey(String name) ->
+          "Decrypting with " + Printable.escapeLine(name);
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot from %s was sealed with different keys, so the CLI needs those keys too."
               .formatted(takenAt);
@@ -52,14 +53,14 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
           ("The snapshot from %s was sealed with the earlier static seal key '%s'. Enter"
                   + " that key to check the snapshot for tampering, or an empty line if you no"
                   + " longer have it.")
-              .formatted(takenAt, Printable.line(id));
+              .formatted(takenAt, Printable.escapeLine(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
           "Decrypting %s without KMS, using the spare key that you saved earlier and your recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
-              .formatted(Printable.line(source.location()), describeStoring(source));
+              .formatted(Printable.escapeLine(source.location()), describeUploadTime(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Decrypted this snapshot with the spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
-              + describeStoring(source);
+              + describeUploadTime(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
           "The cluster's recovery keys appear to have changed. Enter the ones that were valid when you ran 'vault-snapshot spare-key' (%s). When KMS is available, run that command again to switch to the current keys."
               .formatted(times);
@@ -70,7 +71,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
    * Returns a sentence that says when the snapshot was uploaded to S3, or an empty string if that
    * is unknown. An attacker can't choose the upload time, unlike the object's name and metadata.
    */
-  private static String describeStoring(SealedSnapshot.Source source) {
+  private static String describeUploadTime(SealedSnapshot.Source source) {
     if (source.storedAt().isEmpty()) {
       return "";
     }

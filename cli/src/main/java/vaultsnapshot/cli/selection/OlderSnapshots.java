@@ -76,15 +76,15 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
     List<SnapshotHistory.Entry> entries = newestFirst();
     for (int i = 0; i < entries.size(); i++) {
       SnapshotHistory.Entry entry = entries.get(i);
-      context.noteStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
+      context.showStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
       Optional<String> unreadable = history.whyNotReadable(entry);
       if (unreadable.isPresent()) {
-        context.note(
-            "Not searched: %s. %s".formatted(Printable.line(entry.name()), unreadable.get()));
-      } else if (entry.beforeRestore()) {
-        context.note(
+        context.inform(
+            "Not searched: %s. %s".formatted(Printable.escapeLine(entry.name()), unreadable.get()));
+      } else if (entry.isPreRestoreBackup()) {
+        context.inform(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
-                .formatted(Printable.line(entry.name()), Printable.shellWord(entry.name())));
+                .formatted(Printable.escapeLine(entry.name()), Printable.shellWord(entry.name())));
       } else if (reader.read(entry)) {
         return;
       }

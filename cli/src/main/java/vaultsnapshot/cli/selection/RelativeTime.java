@@ -43,7 +43,7 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
    * @param typed the command-line arguments
    */
   static Optional<String> findBareTime(String converted, List<String> typed) {
-    Optional<Instant> time = TimeConverter.timeOfDay(converted);
+    Optional<Instant> time = TimeConverter.parseDateTime(converted);
     if (time.isEmpty() || typed.contains(converted)) {
       return Optional.empty();
     }
@@ -53,7 +53,7 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
         .filter(word ->
             TimeConverter.isBareTime(word)
                 && TimeConverter.lacksZone(TimeConverter.onDay(day, word)))
-        .filter(word -> TimeConverter.timeOfDay(TimeConverter.onDay(day, word)).equals(time))
+        .filter(word -> TimeConverter.parseDateTime(TimeConverter.onDay(day, word)).equals(time))
         .findFirst();
   }
 }

@@ -47,7 +47,7 @@ public final class SnapshotDownloads implements AutoCloseable {
 
   /**
    * Returns a verified local copy of a snapshot. The caller closes the copy. Its SHA-256 isn't
-   * computed, because only a plan needs that; see {@link TemporarySnapshot#hash}.
+   * computed, because only a plan needs that; see {@link TemporarySnapshot#computeSha256}.
    */
   public TemporarySnapshot fetch(Entry entry) throws IOException, InterruptedException {
     if (!started.containsKey(entry)) {
@@ -62,7 +62,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         TemporarySnapshot copy = Task.await(download.copy());
         started.remove(entry);
         download.thread().close();
-        return copy.inPassing();
+        return copy.postponeRaftIndexCheck();
       } catch (DamagedArchiveException damaged) {
         started.remove(entry);
         download.thread().close();
@@ -73,13 +73,13 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancel();
       }
     }
-    return TemporarySnapshot.copy(context, history.select(entry)).inPassing();
+    return TemporarySnapshot.unpack(context, history.select(entry)).postponeRaftIndexCheck();
   }
 
   private void start(Entry next) throws IOException, InterruptedException {
-    if (next.beforeRestore()
+    if (next.isPreRestoreBackup()
         || next.isArchived()
-        || context.temporaryFolder().toFile().getUsableSpace()
+        || context.temporaryDirectory().toFile().getUsableSpace()
             < FREE_SPACE_FACTOR * next.sizeBytes()) {
       return;
     }
@@ -97,7 +97,7 @@ public final class SnapshotDownloads implements AutoCloseable {
     started.put(
         next,
         new Download(
-            thread, thread.submit(() -> TemporarySnapshot.copyInBackground(context, selected))));
+            thread, thread.submit(() -> TemporarySnapshot.unpackInBackground(context, selected))));
   }
 
   /** Cancels the prefetch, and deletes its file. */

@@ -17,8 +17,8 @@ public interface SnapshotHistory extends AutoCloseable {
    * @param name the argument that selects exactly this snapshot, which messages show
    * @param location the snapshot's S3 URI or absolute path
    * @param time the time by which the history is ordered; see {@link #takenAt}
-   * @param beforeRestore whether this is the backup that preceded a restore, which may contain the
-   *     bad data that led to the restore
+   * @param isPreRestoreBackup whether this is the backup that preceded a restore, which may contain
+   *     the bad data that led to the restore
    * @param isArchived whether the snapshot is in an archive storage class
    */
   record Entry(
@@ -26,7 +26,7 @@ public interface SnapshotHistory extends AutoCloseable {
       String location,
       Instant time,
       long sizeBytes,
-      boolean beforeRestore,
+      boolean isPreRestoreBackup,
       boolean isArchived) {}
 
   /** Opens the history that the command's options and variables specify. The caller closes it. */
@@ -61,13 +61,14 @@ public interface SnapshotHistory extends AutoCloseable {
   SelectedSnapshot select(Entry entry) throws IOException, InterruptedException;
 
   /** Returns the error message for when the history has no snapshot. */
-  String notFound(CommandContext context) throws IOException, InterruptedException;
+  String noSnapshotMessage(CommandContext context) throws IOException, InterruptedException;
 
   /**
    * Describes the snapshots beside this history's that it doesn't include, for a command that has
    * found nothing.
    */
-  default Optional<String> describeOthers(CommandContext context) throws InterruptedException {
+  default Optional<String> describeIgnoredSnapshots(CommandContext context)
+      throws InterruptedException {
     return Optional.empty();
   }
 

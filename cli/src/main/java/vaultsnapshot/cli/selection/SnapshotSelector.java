@@ -12,7 +12,7 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.event.Labels;
-import vaultsnapshot.recovery.foreign.ForeignFile;
+import vaultsnapshot.recovery.foreign.NonSnapshotFile;
 import vaultsnapshot.recovery.listing.NewestSnapshot;
 
 /**
@@ -29,7 +29,7 @@ public final class SnapshotSelector {
    * What happens if a file in a history can't be read, but may match a time better than the
    * selected snapshot.
    */
-  public enum Doubt {
+  public enum OnUnreadableMatch {
     WARNS,
     /**
      * For commands that would revert more than the user asked for, or certify the wrong snapshot.
@@ -45,14 +45,15 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return select(context, argument, Doubt.WARNS);
+    return select(context, argument, OnUnreadableMatch.WARNS);
   }
 
-  public static SelectedSnapshot select(CommandContext context, String argument, Doubt doubt)
+  public static SelectedSnapshot select(
+      CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    SelectedSnapshot selected = find(context, argument, doubt);
+    SelectedSnapshot selected = find(context, argument, onUnreadableMatch);
     try {
-      requirePlain(context, selected);
+      requireRaftArchive(context, selected);
       showLocalTime(context, argument, selected);
       return selected;
     } catch (IOException | InterruptedException failure) {
@@ -71,14 +72,14 @@ public final class SnapshotSelector {
     Optional<String> typed =
         TimeConverter.lacksZone(argument)
             ? Optional.of(argument)
-            : RelativeTime.findBareTime(argument, context.history().arguments());
+            : RelativeTime.findBareTime(argument, context.historyOption().arguments());
     if (typed.isPresent()) {
       selected
           .takenAt()
           .map(time -> time.atZone(context.zone()))
           .filter(local -> !local.getOffset().equals(ZoneOffset.UTC))
           .ifPresent(local ->
-              context.note(
+              context.inform(
                   ("%s is interpreted as UTC. The selected snapshot is from %s, which is %s"
                           + " in your local time.")
                       .formatted(typed.get(), local.toInstant(), local.toOffsetDateTime())));
@@ -89,9 +90,9 @@ public final class SnapshotSelector {
    * Fails if the selected file isn't a plain Raft snapshot, for example because another tool has
    * compressed, encrypted or changed it. Snapshots that this program stored in S3 aren't examined.
    */
-  public static void requirePlain(CommandContext context, SelectedSnapshot selected)
+  public static void requireRaftArchive(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    if (selected instanceof SnapshotInBucket stored && stored.isOurs()) {
+    if (selected instanceof SnapshotInBucket stored && stored.isFromThisProgram()) {
       return;
     }
     Optional<ExplainedException> refusal =
@@ -99,8 +100,8 @@ public final class SnapshotSelector {
             context,
             "Reading",
             file ->
-                ForeignFile.refusal(
-                    file, selected.location(), context.aws().typedOptions(), Path.of("")));
+                NonSnapshotFile.findRefusal(
+                    file, selected.location(), context.aws().optionsToSuggest(), Path.of("")));
     if (refusal.isPresent()) {
       throw refusal.get();
     }
@@ -112,41 +113,46 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot find(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return find(context, argument, Doubt.WARNS);
+    return find(context, argument, OnUnreadableMatch.WARNS);
   }
 
-  private static SelectedSnapshot find(CommandContext context, String argument, Doubt doubt)
+  private static SelectedSnapshot find(
+      CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
     Optional<Path> file = SnapshotFile.find(argument);
-    if (file.isPresent() || CatalogConnection.isAddress(argument)) {
+    if (file.isPresent() || CatalogConnection.isS3Uri(argument)) {
       String location =
           file.map(path -> path.toAbsolutePath().normalize().toString()).orElse(argument);
       Optional<ExternalHistory> around = ExternalHistory.containing(context, location);
       if (around.isPresent()) {
         return around.get().selectAt(location);
       }
-    } else if (context.history().address().isPresent()) {
-      return findInFolder(context, ExternalHistory.of(context).orElseThrow(), argument, doubt);
+    } else if (context.historyOption().address().isPresent()) {
+      return findInFolder(
+          context, ExternalHistory.of(context).orElseThrow(), argument, onUnreadableMatch);
     }
     if (file.isPresent()) {
       return SnapshotFile.select(file.get());
     }
-    CatalogConnection store = CatalogConnection.openFor(context, argument);
-    Optional<String> foreign = CatalogConnection.foreignKey(argument);
+    CatalogConnection connection = CatalogConnection.openFor(context, argument);
+    Optional<String> foreign = CatalogConnection.otherToolsObjectKey(argument);
     return foreign.isPresent()
-        ? SnapshotInBucket.select(store, foreign.get())
-        : SnapshotInBucket.select(store, name(context, store, argument).key());
+        ? SnapshotInBucket.select(connection, foreign.get())
+        : SnapshotInBucket.select(connection, resolveName(context, connection, argument).key());
   }
 
   private static SelectedSnapshot findInFolder(
-      CommandContext context, ExternalHistory folder, String argument, Doubt doubt)
+      CommandContext context,
+      ExternalHistory folder,
+      String argument,
+      OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    Optional<Instant> until = until(argument);
+    Optional<Instant> until = parseCutoff(argument);
     if (until.isEmpty()) {
       return folder.selectAt(folder.locate(argument));
     }
     FutureTime.check(context, argument);
-    return new FolderSelection(context, folder).at(until.get(), doubt);
+    return new ExternalSnapshotSelector(context, folder).newestUpTo(until.get(), onUnreadableMatch);
   }
 
   /**
@@ -154,57 +160,61 @@ public final class SnapshotSelector {
    * S3 key or label.
    */
   public static boolean isByTime(String argument) {
-    return SnapshotFile.find(argument).isEmpty() && until(argument).isPresent();
+    return SnapshotFile.find(argument).isEmpty() && parseCutoff(argument).isPresent();
   }
 
-  /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */
-  public static SnapshotName name(CommandContext context, CatalogConnection store, String argument)
+  /** Returns the name of the snapshot in {@code connection} that {@code argument} selects. */
+  public static SnapshotName resolveName(
+      CommandContext context, CatalogConnection connection, String argument)
       throws IOException, InterruptedException {
-    Optional<Instant> until = until(argument);
+    Optional<Instant> until = parseCutoff(argument);
     if (until.isEmpty()) {
-      boolean isName = argument.contains("/") || store.catalog().name(argument).isPresent();
-      return isName ? store.name(argument) : withLabel(context, store, argument);
+      boolean isName =
+          argument.contains("/") || connection.catalog().parseName(argument).isPresent();
+      return isName ? connection.parseName(argument) : withLabel(context, connection, argument);
     }
     FutureTime.check(context, argument);
     Optional<SnapshotName> newest =
-        new NewestSnapshot(store.catalog(), context::note).find(until.get());
+        new NewestSnapshot(connection.catalog(), context::inform).find(until.get());
     if (newest.isEmpty()) {
       throw new ExplainedException(
-          explainNoMatch(context, store, until.get())
+          explainNoMatch(context, connection, until.get())
               + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
               + " undeleted.");
     }
-    OtherSnapshots.warnIfCloser(context, store, newest.get(), until.get());
+    OtherToolHints.warnIfCloser(context, connection, newest.get(), until.get());
     return newest.get();
   }
 
   private static String explainNoMatch(
-      CommandContext context, CatalogConnection store, Instant until)
+      CommandContext context, CatalogConnection connection, Instant until)
       throws IOException, InterruptedException {
     List<SnapshotName> newestFirst =
-        store.catalog().list().stream()
+        connection.catalog().list().stream()
             .map(ListedSnapshot::name)
-            .filter(name -> !name.beforeRestore())
+            .filter(name -> !name.isPreRestoreBackup())
             .toList();
     return newestFirst.isEmpty() || until.equals(Instant.MAX)
-        ? store.notFound(context)
+        ? connection.noSnapshotMessage(context)
         : "No snapshot was taken at or before %s. The oldest is %s.%s"
             .formatted(
                 until.truncatedTo(ChronoUnit.SECONDS),
                 newestFirst.getLast().key(),
-                OtherSnapshots.beside(context, store).map("\n"::concat).orElse(""));
+                OtherToolHints.describeUnderClusterPrefix(context, connection)
+                    .map("\n"::concat)
+                    .orElse(""));
   }
 
   private static SnapshotName withLabel(
-      CommandContext context, CatalogConnection store, String label)
+      CommandContext context, CatalogConnection connection, String label)
       throws IOException, InterruptedException {
     List<SnapshotName> matches =
-        store.catalog().list().stream()
+        connection.catalog().list().stream()
             .map(ListedSnapshot::name)
-            .filter(name -> name.manual() && name.label().equals(Labels.normalise(label)))
+            .filter(name -> name.isManual() && name.label().equals(Labels.normalise(label)))
             .toList();
     if (matches.isEmpty()) {
-      throw CatalogConnection.unknownSnapshot(label);
+      throw CatalogConnection.unknownSnapshotError(label);
     }
     if (matches.size() > 1) {
       context.warn(
@@ -218,9 +228,9 @@ public final class SnapshotSelector {
    * Returns the cutoff time if {@code argument} is 'newest', a date or a time. Returns nothing if
    * it names a specific snapshot.
    */
-  public static Optional<Instant> until(String argument) {
+  public static Optional<Instant> parseCutoff(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)
-        : TimeConverter.endOf(argument);
+        : TimeConverter.parseUpperBound(argument);
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.SpareKey;
-import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
@@ -57,13 +57,13 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
     if (given.isPresent()) {
       return new Found(List.of(given.get()), ADVICE);
     }
-    if (isInFolder(snapshot)) {
+    if (isUnderClusterPrefix(snapshot)) {
       return findBeside(snapshot.location());
     }
-    Optional<HistoryAddress> history = context.history().address();
+    Optional<HistoryAddress> history = context.historyOption().address();
     if (history.isPresent()) {
       return history.get().isInS3()
-          ? findIn(() -> CatalogConnection.openFolder(context, history.get()))
+          ? findIn(() -> CatalogConnection.openHistory(context, history.get()))
           : new Found(List.of(), ADVICE);
     }
     if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
@@ -79,7 +79,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
   private Found findIn(Task<CatalogConnection> connection)
       throws IOException, InterruptedException {
     try (CatalogConnection store = connection.run()) {
-      SpareKeyFolder folder = new SpareKeyFolder(store.catalog().bucket());
+      SpareKeyStore folder = new SpareKeyStore(store.catalog().bucket());
       String location = store.settings().location(folder.prefix());
       return new Found(
           readAll(folder), "There is no spare key in %s. %s".formatted(location, ADVICE));
@@ -90,23 +90,23 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
     }
   }
 
-  private List<SpareKey> readAll(SpareKeyFolder folder) throws IOException, InterruptedException {
+  private List<SpareKey> readAll(SpareKeyStore folder) throws IOException, InterruptedException {
     List<SpareKey> all = new ArrayList<>();
     for (String key : folder.list()) {
       try {
-        Optional<String> text = folder.text(key);
+        Optional<String> text = folder.readText(key);
         if (text.isPresent()) {
           all.add(SpareKey.fromJson(key, text.get()));
         }
       } catch (ExplainedException unusable) {
-        context.note("Skipping a spare key. " + unusable.getMessage());
+        context.inform("Skipping a spare key. " + unusable.getMessage());
       }
     }
     return all;
   }
 
-  private static boolean isInFolder(SealedSnapshot snapshot) {
-    return CatalogConnection.isAddress(snapshot.location())
-        && CatalogConnection.foreignKey(snapshot.location()).isEmpty();
+  private static boolean isUnderClusterPrefix(SealedSnapshot snapshot) {
+    return CatalogConnection.isS3Uri(snapshot.location())
+        && CatalogConnection.otherToolsObjectKey(snapshot.location()).isEmpty();
   }
 }

@@ -77,7 +77,7 @@ public final class SplitTimes {
     if (TimeConverter.isDate(first)) {
       return Optional.of(TimeConverter.onDay(first, second))
           .filter(time -> TIME_OF_DAY.matcher(second).matches())
-          .filter(time -> TimeConverter.timeOfDay(time).isPresent());
+          .filter(time -> TimeConverter.parseDateTime(time).isPresent());
     }
     boolean isUtc = second.matches("Z|UTC|GMT");
     if (TimeConverter.isBareTime(first)) {
@@ -88,7 +88,7 @@ public final class SplitTimes {
     }
     return (isUtc ? Optional.of("Z") : offsetOf(second, first))
         .map(first::concat)
-        .filter(time -> TimeConverter.timeOfDay(time).isPresent());
+        .filter(time -> TimeConverter.parseDateTime(time).isPresent());
   }
 
   private static Optional<String> offsetOf(String zone, String localTime) {
@@ -98,7 +98,7 @@ public final class SplitTimes {
     if (!isZone(zone)) {
       return Optional.empty();
     }
-    return TimeConverter.timeOfDay(localTime)
+    return TimeConverter.parseDateTime(localTime)
         .map(time -> LocalDateTime.ofInstant(time, ZoneOffset.UTC))
         .map(time -> time.atZone(ZoneId.of(zone)).getOffset().getId());
   }

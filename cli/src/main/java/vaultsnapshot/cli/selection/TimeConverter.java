@@ -45,7 +45,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    * Parses a date with an optional time. A date alone means the last second of that UTC day.
    * Returns nothing for any other text.
    */
-  public static Optional<Instant> endOf(String text) {
+  public static Optional<Instant> parseUpperBound(String text) {
     try {
       Instant time = absolute(text);
       return Optional.of(
@@ -59,16 +59,17 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    * Parses a date with a time, in whole seconds. Returns nothing for any other text, including a
    * date without a time.
    */
-  public static Optional<Instant> timeOfDay(String text) {
+  public static Optional<Instant> parseDateTime(String text) {
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();
     }
-    return endOf(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
+    return parseUpperBound(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns whether a text is a date or a time that doesn't name its zone. */
   static boolean lacksZone(String text) {
-    return endOf(text).isPresent() && !toIso(text).substring(DATE_LENGTH).matches(".*[Zz+-].*");
+    return parseUpperBound(text).isPresent()
+        && !toIso(text).substring(DATE_LENGTH).matches(".*[Zz+-].*");
   }
 
   static boolean isRelative(String text) {
@@ -82,7 +83,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
 
   /** Returns whether a text is a date without a time. */
   static boolean isDate(String text) {
-    return text.length() == DATE_LENGTH && endOf(text).isPresent();
+    return text.length() == DATE_LENGTH && parseUpperBound(text).isPresent();
   }
 
   /** Puts a date before a bare time, and pads an hour of one digit. */
@@ -102,7 +103,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     if (isBareTime(text)) {
       return today(text);
     }
-    Optional<Duration> age = age(text);
+    Optional<Duration> age = parseAge(text);
     if (age.isEmpty()) {
       // Accept a stamp only here: an argument that selects a snapshot takes it as an exact name.
       return absolute(STAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
@@ -111,7 +112,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   /** Parses an age such as {@code 2h}. Returns nothing for any other text. */
-  public static Optional<Duration> age(String text) {
+  public static Optional<Duration> parseAge(String text) {
     Matcher ago = AGO.matcher(text);
     if (!ago.matches()) {
       return Optional.empty();

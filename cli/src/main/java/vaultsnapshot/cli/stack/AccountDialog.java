@@ -21,7 +21,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
   }
 
   private static void addRows(TextTable plan, InheritedSettings settings) {
-    String from = " from [" + settings.source().environment() + "]";
+    String from = " from [" + settings.source().environmentName() + "]";
     settings
         .copied()
         .forEach(
@@ -51,7 +51,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     target.mismatch().ifPresent(this::warnAboutAccount);
     target.overriddenProfile().ifPresent(this::warnAboutProfile);
     return dryRun
-        || !context.terminal()
+        || !context.isInteractive()
         || context.confirms(
             "Set up the backups of %s in your current AWS account?".formatted(cluster));
   }
@@ -60,20 +60,20 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     context.warn(
         "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
-                target.config().environment(),
+                target.environment().environmentName(),
                 Printable.shellWord(saved),
                 Printable.shellWord(target.account().profile().orElseThrow()),
-                target.config().file()));
+                target.environment().file()));
   }
 
   private void warnAboutAccount(DeployTarget.Mismatch other) {
     context.warn(
         "Warning: The SAM environment [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(
-                other.existing().environment(),
+                other.existing().environmentName(),
                 other.accountId(),
                 accountId(),
-                other.existing().environment(),
+                other.existing().environmentName(),
                 other.existing().setting("profile").map(Printable::shellWord).orElse("NAME")));
   }
 }

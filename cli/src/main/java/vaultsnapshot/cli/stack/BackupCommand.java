@@ -10,8 +10,8 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.stack.BackupInvoker;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.StackBackup;
 
 /** Invokes the deployed backup function. */
 @Command(
@@ -39,10 +39,11 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     String label = options.label();
     BackupStack stack = findStack();
-    context.note(
+    context.inform(
         "Backing up %s with the stack %s in %s."
             .formatted(stack.cluster(), stack.name(), stack.account().region()));
-    StackBackup backup = new StackBackup(stack, StackOptions.suggest("list", stack), context::note);
+    BackupInvoker backup =
+        new BackupInvoker(stack, StackOptions.suggest("list", stack), context::inform);
     Receipt receipt = backup.take(label);
     options.print(context, receipt, /* prefix= */ "");
     if (backup.needsFirstAudit(receipt, context.clock().instant())) {
@@ -54,30 +55,30 @@ public final class BackupCommand implements Callable<Integer> {
   private BackupStack findStack() throws IOException {
     return stackOptions.namesAStack()
         ? stackOptions.find(context).stack()
-        : stackOptions.search(context).stack();
+        : stackOptions.findByClusterName(context).stack();
   }
 
   /**
    * Runs a new stack's first backup audit. A failed audit doesn't change the exit code, because a
    * script would then repeat a backup that has succeeded.
    */
-  private void audit(StackBackup backup) {
-    context.note(
+  private void audit(BackupInvoker backup) {
+    context.inform(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");
     try {
       List<String> problems = backup.audit();
-      problems.forEach(problem -> context.note("The backup audit found a problem: " + problem));
+      problems.forEach(problem -> context.inform("The backup audit found a problem: " + problem));
       if (problems.isEmpty()) {
-        context.note(
+        context.inform(
             "The backup audit passed. Any initial alarms on the new stack will clear within an hour.");
       }
     } catch (ExplainedException failure) {
-      context.note(
+      context.inform(
           "Warning: The backup is stored, but the first backup audit (a daily check of the bucket) didn't finish. The new stack's alarms may keep firing until an audit succeeds. Cause: "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      context.note(
+      context.inform(
           "Interrupted. The backup is stored, but the backup audit didn't run. The new stack's alarms may keep firing until the daily backup audit checks the stored snapshots.");
     }
   }

@@ -20,11 +20,11 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Report;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 import vaultsnapshot.stack.status.ClusterStatus;
-import vaultsnapshot.stack.status.Problem;
+import vaultsnapshot.stack.status.HealthProblem;
 
 /** Runs the setup check in the deployed function, and shows its result and the cluster's status. */
 @Command(
@@ -50,11 +50,12 @@ public final class CheckCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     StackOptions.ChosenStack choice = stackOptions.find(context);
     BackupStack stack = choice.stack();
-    context.note(
+    context.inform(
         "Checking the stack %s in %s. This can take two minutes."
             .formatted(stack.name(), stack.account().region()));
     Report report =
-        new StackCheck(stack, choice.config(), StatusCommand.pathStyle(context)).run(context::note);
+        new StackCheck(stack, choice.environment(), StatusCommand.pathStyle(context))
+            .run(context::inform);
     ClusterStatus status = StatusCommand.read(context, stack).with(report.version());
     boolean passed = report.allIsWell() && !status.hasFailed();
     if (json) {
@@ -63,7 +64,7 @@ public final class CheckCommand implements Callable<Integer> {
       print(report, status, passed);
       context.print(variables(stack));
     }
-    return passed ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+    return passed ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
   private static String toJson(Report report, ClusterStatus status, boolean passed) {
@@ -74,11 +75,11 @@ public final class CheckCommand implements Callable<Integer> {
                     "check",
                     one.check(),
                     "result",
-                    RecordJson.label(one.result()),
+                    RecordJson.jsonName(one.result()),
                     "finding",
                     one.text()))
             .toList();
-    return RecordJson.print(
+    return RecordJson.format(
             Json.of("passed", passed, "checks", checks, "status", StatusTexts.json(status)))
         .strip();
   }
@@ -87,12 +88,12 @@ public final class CheckCommand implements Callable<Integer> {
     context.print(describe(report) + "\n");
     context.printData(StatusTexts.table(List.of(status), context.clock().instant()) + "\n");
     ClusterStatus rest = status.withoutStackChecks();
-    for (Problem problem : rest.problems()) {
-      String result = problem.severity() == Problem.Severity.FAILED ? "failed" : "note";
-      context.print(result + ": " + Printable.line(problem.message()));
+    for (HealthProblem problem : rest.problems()) {
+      String result = problem.severity() == HealthProblem.Severity.FAILED ? "failed" : "note";
+      context.print(result + ": " + Printable.escapeLine(problem.message()));
     }
     StatusTexts.errors(status).forEach(error -> context.print("log: " + error));
-    rest.notes().forEach(note -> context.print("note: " + Printable.line(note)));
+    rest.notes().forEach(note -> context.print("note: " + Printable.escapeLine(note)));
     boolean hasNotes =
         !status.isHealthy()
             || !status.notes().isEmpty()
@@ -107,12 +108,13 @@ public final class CheckCommand implements Callable<Integer> {
   private static String describe(Report report) {
     TextTable table = new TextTable();
     int others = 0;
-    for (Finding finding : report.findings()) {
-      if (finding.result() == Result.PASSED && !finding.check().equals(StackCheck.MAIL)) {
+    for (StackFinding finding : report.findings()) {
+      if (finding.result() == Result.PASSED
+          && !finding.check().equals(StackCheck.ALARM_MAIL_CHECK)) {
         others++;
       } else {
         table.row(
-            DisplayNames.of(RecordJson.label(finding.result())),
+            DisplayNames.of(RecordJson.jsonName(finding.result())),
             DisplayNames.of(finding.check()),
             finding.text());
       }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * The options that choose a stack in samconfig.toml. They have the same names as in the SAM CLI.
@@ -34,7 +34,7 @@ final class SamOptions {
   Path locate(CommandContext context) throws InvalidInputException {
     return hasDefaultFile()
         ? context
-            .cluster()
+            .clusterChoice()
             .samConfig()
             .orElseThrow(() -> new InvalidInputException("--config-file is missing."))
         : file;
@@ -44,13 +44,14 @@ final class SamOptions {
    * Returns the command-line options that make a suggested command use the same stack, each with a
    * leading space.
    */
-  static String of(CommandContext context, SamConfig config) {
-    return (config.file().equals(DEFAULT_FILE)
+  static String optionsToSuggest(CommandContext context, SamEnvironment environment) {
+    return (environment.file().equals(DEFAULT_FILE)
             ? ""
-            : " --config-file " + Printable.shellWord(config.file().toAbsolutePath().toString()))
-        + (config.environment().equals(SamConfig.DEFAULT)
+            : " --config-file "
+                + Printable.shellWord(environment.file().toAbsolutePath().toString()))
+        + (environment.environmentName().equals(SamEnvironment.DEFAULT)
             ? ""
-            : " --config-env " + Printable.shellWord(config.environment()))
-        + context.aws().typedOptions();
+            : " --config-env " + Printable.shellWord(environment.environmentName()))
+        + context.aws().optionsToSuggest();
   }
 }

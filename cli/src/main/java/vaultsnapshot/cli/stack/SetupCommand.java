@@ -24,10 +24,10 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.setup.Network;
 import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
@@ -108,7 +108,7 @@ public final class SetupCommand implements Callable<Integer> {
         return ExitCode.FAILED;
       }
       if (!dryRun
-          && !plan.nodes().isEmpty()
+          && !plan.optionalNodeAddresses().isEmpty()
           && yes.confirmsOptional(
               context,
               "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
@@ -126,7 +126,7 @@ public final class SetupCommand implements Callable<Integer> {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
       } else if (yes.confirms(context, summary(plan, settings) + "\nApply these changes?")) {
-        String arn = setup.write(plan);
+        String arn = setup.apply(plan);
         context.print(
             (plan.missing().contains(Part.SECRET)
                     ? "The new Vault credentials work. They are stored in "
@@ -136,7 +136,7 @@ public final class SetupCommand implements Callable<Integer> {
         context.print("Nothing was changed.");
         return ExitCode.FAILED;
       }
-      String options = SamOptions.of(context, plan.config());
+      String options = SamOptions.optionsToSuggest(context, plan.environment());
       // The release archive includes the built function, so it needs no 'sam build'.
       String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
@@ -145,7 +145,7 @@ public final class SetupCommand implements Callable<Integer> {
                   build,
                   options,
                   CommandRenderer.plain().line("check") + options,
-                  CommandRenderer.plain().line("backup") + backupOptions(plan.config())));
+                  CommandRenderer.plain().line("backup") + backupOptions(plan.environment())));
       return ExitCode.SUCCESS;
     }
   }
@@ -173,7 +173,7 @@ public final class SetupCommand implements Callable<Integer> {
         return plan.withHeaders();
       }
     }
-    context.note(
+    context.inform(
         "Warning: The function won't send the HTTP headers from your VAULT_HEADERS. If it reaches Vault through a gateway that requires them, add the key 'headers' to its Secrets Manager secret. See docs/setup/gateway.md.");
     return plan;
   }
@@ -183,16 +183,16 @@ public final class SetupCommand implements Callable<Integer> {
    * default environment, because unlike SAM, {@code backup} doesn't fall back to that environment
    * if there are several clusters.
    */
-  private String backupOptions(SamConfig config) {
-    String options = SamOptions.of(context, config);
-    return config.environment().equals(SamConfig.DEFAULT)
+  private String backupOptions(SamEnvironment environment) {
+    String options = SamOptions.optionsToSuggest(context, environment);
+    return environment.environmentName().equals(SamEnvironment.DEFAULT)
         ? options + " --cluster " + cluster
         : options;
   }
 
   /** Validates the options, and returns the CloudFormation template parameters that they set. */
   private Map<String, String> parameters() throws InvalidInputException {
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
           "--cluster-name",
@@ -238,7 +238,7 @@ public final class SetupCommand implements Callable<Integer> {
                 "the Secrets Manager secret "
                     + plan.secretArn()
                         .orElse(
-                            plan.stack()
+                            plan.stackName()
                                 + ", containing new AppRole credentials"
                                 + (vault.caCertificates().isEmpty() ? "" : ", your CA certificate")
                                 + vault
@@ -248,7 +248,8 @@ public final class SetupCommand implements Callable<Integer> {
           });
     }
     if (!plan.parameters().containsKey("VaultAddr")) {
-      table.row("keep", "VaultAddr=" + plan.config().parameters().getOrDefault("VaultAddr", ""));
+      table.row(
+          "keep", "VaultAddr=" + plan.environment().parameters().getOrDefault("VaultAddr", ""));
     }
     plan.parameters().forEach((name, value) -> table.row("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
@@ -263,16 +264,16 @@ public final class SetupCommand implements Callable<Integer> {
             cluster,
             SetupPlan.join(vault.addresses()),
             account.accountId(),
-            plan.stack(),
+            plan.stackName(),
             plan.account().region()
                 + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),
-            plan.config().environment(),
+            plan.environment().environmentName(),
             sam.file,
             table.text().indent(2),
-            plan.nodes().isEmpty()
+            plan.optionalNodeAddresses().isEmpty()
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
-                    + SetupPlan.join(plan.nodes()));
+                    + SetupPlan.join(plan.optionalNodeAddresses()));
   }
 
   /** Repeats the essentials, because questions and warnings can push the plan off the screen. */
@@ -299,17 +300,19 @@ public final class SetupCommand implements Callable<Integer> {
     return text.strip();
   }
 
-  private void warnAboutRegion(SamConfig config) throws InvalidInputException {
+  private void warnAboutRegion(SamEnvironment environment) throws InvalidInputException {
     // The Region in the sample's secret ARN is only a placeholder.
-    Optional<String> saved = config.isUsed() ? config.region() : config.setting("region");
+    Optional<String> saved =
+        environment.isSetUp() ? environment.region() : environment.setting("region");
     if (saved.isEmpty()) {
       return;
     }
-    Optional<String> current = context.aws().namedRegion(config.setting("profile"));
+    Optional<String> current = context.aws().explicitRegion(environment.setting("profile"));
     if (current.isPresent() && !current.equals(saved)) {
       context.warn(
           "Warning: [%1$s] in %2$s is for %3$s, but your current Region is %4$s. Setup doesn't move an environment or its secret. For a new stack in %4$s, run setup with --region %4$s --config-env NEW, where NEW is an unused name."
-              .formatted(config.environment(), config.file(), saved.get(), current.get()));
+              .formatted(
+                  environment.environmentName(), environment.file(), saved.get(), current.get()));
     }
   }
 
@@ -334,27 +337,27 @@ public final class SetupCommand implements Callable<Integer> {
                     + ".";
           };
       if (!advice.isEmpty()) {
-        context.note("Warning: " + address + " " + advice);
+        context.inform("Warning: " + address + " " + advice);
       }
     });
-    plan.shared().entrySet().stream()
+    plan.addressesOfOtherEnvironments().entrySet().stream()
         .findFirst()
         .ifPresent(other ->
-            context.note(
+            context.inform(
                 "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
                     .formatted(other.getKey(), other.getValue())));
     plan.unverifiedServer()
         .ifPresent(address ->
-            context.note(
+            context.inform(
                 "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
                     .formatted(address)));
     vault
-        .unused()
-        .describeSkippedCas()
+        .ignoredSettings()
+        .describeSkippedCaCertificates()
         .ifPresent(skipped ->
-            context.note("Warning: " + skipped + ". Setup doesn't store them for the function."));
+            context.inform("Warning: " + skipped + ". Setup doesn't store them for the function."));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
-      context.note(
+      context.inform(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }
   }

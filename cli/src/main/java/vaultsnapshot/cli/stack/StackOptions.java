@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /** The options that choose the stack for {@code check} and {@code backup}. */
 final class StackOptions {
@@ -27,10 +27,10 @@ final class StackOptions {
   /**
    * The stack that the options selected.
    *
-   * @param config the stack's environment in samconfig.toml, if the stack was found through that
-   *     file
+   * @param environment the stack's environment in samconfig.toml, if the stack was found through
+   *     that file
    */
-  record ChosenStack(BackupStack stack, Optional<SamConfig> config) {}
+  record ChosenStack(BackupStack stack, Optional<SamEnvironment> environment) {}
 
   boolean namesAStack() {
     return stackName.isPresent() || sam.environment.isPresent();
@@ -38,10 +38,10 @@ final class StackOptions {
 
   private StackFinder finder(CommandContext context) throws IOException {
     if (sam.hasDefaultFile()) {
-      return context.cluster().finder(context);
+      return context.clusterChoice().finder(context);
     }
     // Read the file now to fail on a mistyped name, instead of falling back to the Region's stacks.
-    SamConfig.read(sam.file);
+    SamEnvironment.read(sam.file);
     return StackFinder.of(context.aws(), sam.file);
   }
 
@@ -50,7 +50,7 @@ final class StackOptions {
    * deploy} would use. If the user doesn't use SAM, searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
-    Optional<String> cluster = context.cluster().option();
+    Optional<String> cluster = context.clusterChoice().option();
     if (cluster.isPresent()) {
       if (namesAStack()) {
         throw new InvalidInputException(
@@ -66,21 +66,24 @@ final class StackOptions {
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
     boolean hasNoOptions = sam.hasDefaultFile() && sam.environment.isEmpty();
-    if (hasNoOptions && context.cluster().samConfig().filter(Files::exists).isEmpty()) {
-      return search(context);
+    if (hasNoOptions && context.clusterChoice().samConfig().filter(Files::exists).isEmpty()) {
+      return findByClusterName(context);
     }
-    SamConfig config =
-        SamConfig.read(sam.locate(context)).in(sam.environment.orElse(SamConfig.DEFAULT));
-    Optional<String> name = config.stackName();
+    SamEnvironment environment =
+        SamEnvironment.read(sam.locate(context))
+            .forEnvironment(sam.environment.orElse(SamEnvironment.DEFAULT));
+    Optional<String> name = environment.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
-          config.missingStackName() + " Check --config-env, or use --stack-name.");
+          environment.missingStackNameMessage() + " Check --config-env, or use --stack-name.");
     }
-    AwsAccount account = AwsAccount.of(context.aws(), config);
+    AwsAccount account = AwsAccount.of(context.aws(), environment);
     // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains
     // that file, so it is also present for users who deploy with Terraform.
-    if (hasNoOptions && config.isExample() && BackupStack.find(account, name.get()).isEmpty()) {
-      return search(context);
+    if (hasNoOptions
+        && environment.isExample()
+        && BackupStack.find(account, name.get()).isEmpty()) {
+      return findByClusterName(context);
     }
     BackupStack stack = BackupStack.require(account, name.get());
     Optional<String> variable = context.environment().text("CLUSTER_NAME");
@@ -89,11 +92,11 @@ final class StackOptions {
           "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
               .formatted(stack.cluster(), Printable.shellWord(variable.get())));
     }
-    return new ChosenStack(stack, Optional.of(config));
+    return new ChosenStack(stack, Optional.of(environment));
   }
 
   /** Finds the stack of the cluster in CLUSTER_NAME, or else the only stack. */
-  ChosenStack search(CommandContext context) throws IOException {
+  ChosenStack findByClusterName(CommandContext context) throws IOException {
     return ofCluster(context, context.environment().text("CLUSTER_NAME"));
   }
 
@@ -108,6 +111,6 @@ final class StackOptions {
    */
   static String suggest(String command, BackupStack stack) {
     return CommandRenderer.plain().inline(command, "--cluster", stack.cluster())
-        + stack.account().aws().typedOptions();
+        + stack.account().aws().optionsToSuggest();
   }
 }

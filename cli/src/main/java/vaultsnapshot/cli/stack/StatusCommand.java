@@ -20,7 +20,7 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
 import vaultsnapshot.stack.status.ClusterMetrics;
 import vaultsnapshot.stack.status.ClusterStatus;
-import vaultsnapshot.stack.status.History;
+import vaultsnapshot.stack.status.HealthHistory;
 import vaultsnapshot.stack.status.StackSearch;
 import vaultsnapshot.stack.status.StatusReader;
 
@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean healthy = since.isPresent() ? showHistory(firstDay(since.get())) : showStatus();
-    return healthy ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+    return healthy ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
   static ClusterStatus read(CommandContext context, BackupStack stack) throws InterruptedException {
@@ -81,7 +81,7 @@ public final class StatusCommand implements Callable<Integer> {
     StackSearch search = search();
     List<ClusterStatus> clusters = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
-      clusters.add(read(context, stack, neighbors(stack, search)));
+      clusters.add(read(context, stack, otherStacks(stack, search)));
     }
     clusters.addAll(search.missing());
     boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(ClusterStatus::isHealthy);
@@ -92,7 +92,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (!healthy) {
         context.printFailure("\n" + StatusTexts.problems(clusters));
       }
-      StatusTexts.notes(clusters).forEach(context::note);
+      StatusTexts.notes(clusters).forEach(context::inform);
     }
     return healthy;
   }
@@ -101,9 +101,9 @@ public final class StatusCommand implements Callable<Integer> {
    * Returns the stacks with which this one may share its metrics. With {@code --cluster}, the
    * search may have found only the stack that samconfig.toml names.
    */
-  private List<BackupStack> neighbors(BackupStack stack, StackSearch search) {
+  private List<BackupStack> otherStacks(BackupStack stack, StackSearch search) {
     try {
-      return context.cluster().option().isPresent()
+      return context.clusterChoice().option().isPresent()
           ? BackupStack.findAll(stack.account())
           : search.stacks();
     } catch (ExplainedException onlyForANote) {
@@ -114,10 +114,10 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean showHistory(LocalDate first) throws IOException {
     StackSearch search = search();
     List<ClusterStatus> unknown = new ArrayList<>(search.missing());
-    List<History> histories = new ArrayList<>();
+    List<HealthHistory> histories = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
       try {
-        histories.add(History.read(stack, first, context.clock().instant()));
+        histories.add(HealthHistory.read(stack, first, context.clock().instant()));
       } catch (ExplainedException failure) {
         unknown.add(
             ClusterStatus.unknown(
@@ -127,13 +127,13 @@ public final class StatusCommand implements Callable<Integer> {
     boolean noGaps =
         unknown.isEmpty()
             && !histories.isEmpty()
-            && histories.stream().allMatch(History::hasNoGaps);
+            && histories.stream().allMatch(HealthHistory::hasNoGaps);
     if (json) {
-      context.printData(HistoryTexts.json(histories, unknown, noGaps));
+      context.printData(HealthHistoryTexts.json(histories, unknown, noGaps));
       return noGaps;
     }
     if (!histories.isEmpty()) {
-      context.print(HistoryTexts.calendars(histories));
+      context.print(HealthHistoryTexts.calendars(histories));
     }
     if (!unknown.isEmpty()) {
       context.printFailure(
@@ -143,14 +143,14 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private StackSearch search() throws IOException {
-    StackFinder finder = context.cluster().finder(context);
-    if (context.cluster().option().isPresent()) {
-      BackupStack stack = finder.find(context.cluster().option());
+    StackFinder finder = context.clusterChoice().finder(context);
+    if (context.clusterChoice().option().isPresent()) {
+      BackupStack stack = finder.find(context.clusterChoice().option());
       return new StackSearch(List.of(stack), List.of(), List.of(stack.account().region()));
     }
     StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
     if (search.stacks().isEmpty() && search.missing().isEmpty()) {
-      context.note(
+      context.inform(
           "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'. To check another tool's backups, run 'vault-snapshot verify --max-age 26h --history LOCATION'."
               .formatted(String.join(", ", search.regions())));
     }

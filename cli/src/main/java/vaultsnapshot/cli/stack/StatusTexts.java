@@ -15,8 +15,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.Health;
+import vaultsnapshot.stack.status.HealthProblem;
 import vaultsnapshot.stack.status.LoggedError;
-import vaultsnapshot.stack.status.Problem;
 
 /** Formats the output of {@code status}: its table, problems and notes, or its JSON. */
 final class StatusTexts {
@@ -46,11 +46,12 @@ final class StatusTexts {
   static String problems(List<ClusterStatus> clusters) {
     List<String> lines = new ArrayList<>();
     for (ClusterStatus status : clusters) {
-      for (Problem problem : status.problems()) {
-        lines.add(Printable.line(title(status, clusters) + ": " + problem.message()));
+      for (HealthProblem problem : status.problems()) {
+        lines.add(Printable.escapeLine(title(status, clusters) + ": " + problem.message()));
       }
       errors(status)
-          .forEach(error -> lines.add(Printable.line(title(status, clusters)) + ": " + error));
+          .forEach(
+              error -> lines.add(Printable.escapeLine(title(status, clusters)) + ": " + error));
     }
     return String.join("\n", lines);
   }
@@ -74,7 +75,7 @@ final class StatusTexts {
     List<String> lines = new ArrayList<>();
     for (ClusterStatus status : clusters) {
       for (String note : status.notes()) {
-        lines.add(Printable.line("Note for " + title(status, clusters) + ": " + note));
+        lines.add(Printable.escapeLine("Note for " + title(status, clusters) + ": " + note));
       }
     }
     return lines;
@@ -100,11 +101,11 @@ final class StatusTexts {
     if (health.time().isEmpty()) {
       return state;
     }
-    String ago = length(Duration.between(health.time().get(), now)) + " ago";
+    String ago = formatDuration(Duration.between(health.time().get(), now)) + " ago";
     return health.state().equals(Health.OK) ? ago : state + ", " + ago;
   }
 
-  private static String length(Duration time) {
+  private static String formatDuration(Duration time) {
     if (time.toHours() < 2) {
       // Never show a negative age, although this machine's clock can be behind AWS's.
       return Math.max(0, time.toMinutes()) + " min";
@@ -114,7 +115,7 @@ final class StatusTexts {
 
   static String json(List<ClusterStatus> clusters, boolean healthy) {
     List<JsonObject> all = clusters.stream().map(StatusTexts::json).toList();
-    return RecordJson.print(Json.of("healthy", healthy, "clusters", all)).strip();
+    return RecordJson.format(Json.of("healthy", healthy, "clusters", all)).strip();
   }
 
   static JsonObject json(ClusterStatus status) {
@@ -127,10 +128,10 @@ final class StatusTexts {
         "lastBackup", json(status.lastBackup()),
         "schedule", json(status.schedule()),
         "lastAudit", json(status.lastAudit()),
-        "copy", json(status.copy()),
+        "copy", json(status.replication()),
         "restoreTest", json(status.restoreTest()),
         "alarms", json(status.alarms()),
-        "problems", status.problems().stream().map(RecordJson::tree).toList(),
+        "problems", status.problems().stream().map(RecordJson::toObject).toList(),
         "notes", status.notes());
   }
 
@@ -141,6 +142,6 @@ final class StatusTexts {
         "time",
         health.time().map(Instant::toString),
         "error",
-        health.error().map(RecordJson::tree));
+        health.error().map(RecordJson::toObject));
   }
 }

@@ -16,14 +16,14 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * The option {@code --cluster}, and the CloudFormation stack that supplies a command's bucket. The
@@ -94,7 +94,7 @@ public final class ClusterChoice {
 
   public StackFinder finder(CommandContext context) throws IOException {
     samConfig
-        .flatMap(SamConfig::findYaml)
+        .flatMap(SamEnvironment::findYaml)
         .ifPresent(yaml ->
             context.warn(
                 "Warning: %s is ignored, because this CLI reads only samconfig.toml. If the ignored file sets an AWS profile or Region, pass them with --profile and --region."
@@ -108,8 +108,8 @@ public final class ClusterChoice {
    * Looks up the CloudFormation stack that supplies the bucket, unless SNAPSHOT_BUCKET is set. Only
    * the first successful call queries CloudFormation.
    */
-  public void findBucket(CommandContext context) throws IOException {
-    Environment given = new Environment(context.variables(), new Problems());
+  public void resolveStack(CommandContext context) throws IOException {
+    Environment given = new Environment(context.variables(), new InputProblems());
     Optional<String> variable = given.text(CLUSTER);
     if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
       throw new InvalidInputException(
@@ -139,20 +139,20 @@ public final class ClusterChoice {
         searchRegion(finder, variable);
       }
     } catch (InvalidInputException wrong) {
-      throw new InvalidInputException(withWayAround(wrong));
+      throw new InvalidInputException(withWorkaroundHint(wrong));
     } catch (ExplainedException failure) {
-      throw new ExplainedException(withWayAround(failure), failure);
+      throw new ExplainedException(withWorkaroundHint(failure), failure);
     }
     isDecided = true;
     if (stack.isPresent() && option.isEmpty()) {
-      context.note(
+      context.inform(
           "Reading the snapshots of %s, from the stack %s."
               .formatted(stack.get().cluster(), stack.get().name()));
     }
   }
 
   /** Adds the hint on its own line, because the message may end with a command to paste. */
-  private static String withWayAround(ExplainedException failure) {
+  private static String withWorkaroundHint(ExplainedException failure) {
     return failure.getMessage()
         + "\nTo work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.";
   }
@@ -186,9 +186,9 @@ public final class ClusterChoice {
 
   /**
    * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME set from
-   * {@code --cluster} and from the stack that {@link #findBucket} found.
+   * {@code --cluster} and from the stack that {@link #resolveStack} found.
    */
-  public Map<String, String> forReading(Map<String, String> variables) {
+  public Map<String, String> variablesForReading(Map<String, String> variables) {
     Map<String, String> all = new HashMap<>(variables);
     option.ifPresent(name -> all.put(CLUSTER, name));
     if (stack.isPresent()) {
@@ -204,8 +204,8 @@ public final class ClusterChoice {
    * production's newest snapshot just because production's samconfig.toml is in the current
    * directory.
    */
-  Map<String, String> forWriting(Map<String, String> variables) {
-    return option.isPresent() ? forReading(variables) : variables;
+  Map<String, String> variablesForWriting(Map<String, String> variables) {
+    return option.isPresent() ? variablesForReading(variables) : variables;
   }
 
   /**
@@ -225,7 +225,7 @@ public final class ClusterChoice {
                 .formatted(variable, Printable.shellWord(key)));
   }
 
-  /** Returns the AWS profile of the stack that {@link #findBucket} has found. */
+  /** Returns the AWS profile of the stack that {@link #resolveStack} has found. */
   Optional<String> stackProfile() {
     return stack.flatMap(found -> found.account().profile());
   }

@@ -7,7 +7,7 @@ import java.time.Instant;
  * The timeouts that keep a command from hanging forever. They are longer than any command needs.
  */
 public final class Deadlines {
-  private static final Duration LOOK_UP = Duration.ofMinutes(15);
+  private static final Duration LOOKUP = Duration.ofMinutes(15);
   private static final Duration TRANSFER = Duration.ofHours(12);
 
   /**
@@ -18,11 +18,11 @@ public final class Deadlines {
 
   private Deadlines() {}
 
-  public static Instant lookUp() {
-    return Instant.now().plus(LOOK_UP);
+  public static Instant forLookup() {
+    return Instant.now().plus(LOOKUP);
   }
 
-  public static Instant transfer() {
+  public static Instant forTransfer() {
     return Instant.now().plus(TRANSFER);
   }
 }

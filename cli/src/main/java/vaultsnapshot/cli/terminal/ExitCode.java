@@ -8,7 +8,7 @@ public final class ExitCode {
    * A snapshot is damaged or doesn't match its receipt, or {@code check} or {@code status} found a
    * problem.
    */
-  public static final int DAMAGED = 1;
+  public static final int PROBLEM_FOUND = 1;
 
   /** Arguments or settings are wrong. Nothing was done. */
   public static final int USAGE = 2;

@@ -35,12 +35,12 @@ public final class HiddenInput {
   private HiddenInput() {}
 
   /** Returns whether standard input is a terminal, wherever the output goes. */
-  public static boolean isTerminal() throws IOException, InterruptedException {
+  public static boolean isStdinTerminal() throws IOException, InterruptedException {
     return run("stty -g >/dev/null");
   }
 
   /** Hides what the user types on a terminal while a task runs. */
-  public static <T> T during(Task<T> task) throws IOException, InterruptedException {
+  public static <T> T hideDuring(Task<T> task) throws IOException, InterruptedException {
     boolean interrupted = false;
     try {
       run("stty -echo && " + DISCARD);

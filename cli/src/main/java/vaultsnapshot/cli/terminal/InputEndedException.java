@@ -16,7 +16,7 @@ public final class InputEndedException extends ExplainedException {
    * Returns a copy of this exception whose message starts with the problems of earlier input lines,
    * which explain why more input was needed.
    */
-  public InputEndedException after(String problems) {
+  public InputEndedException withEarlierProblems(String problems) {
     return new InputEndedException(this, problems);
   }
 }

@@ -97,9 +97,9 @@ public record Layout(int width, Window window) {
   /**
    * The layouts of standard output and of standard error.
    *
-   * @param areMerged whether both streams go to the same terminal, pipe or file
+   * @param shareDestination whether both streams go to the same terminal, pipe or file
    */
-  public record Streams(Layout out, Layout err, boolean areMerged) {
+  public record Streams(Layout out, Layout err, boolean shareDestination) {
     public static final Streams PLAIN = new Streams(Layout.PLAIN, Layout.PLAIN, false);
 
     /** Returns the layouts of a process that doesn't run on a terminal. */

@@ -16,7 +16,7 @@ public record Line(String text, Colour colour) {
    */
   public static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
     return text.lines()
-        .map(Printable::line)
+        .map(Printable::escapeLine)
         .flatMap(line ->
             line.startsWith(" ") ? Stream.of(indent + line) : layout.wrap(indent + line).lines())
         .map(line -> new Line(line, colour))

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.account.HomeDirectory;
 import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
 
@@ -37,7 +37,7 @@ public final class LoginToken {
   private Optional<String> token = Optional.empty();
 
   LoginToken(Map<String, String> variables) {
-    this.shell = new Environment(variables, new Problems());
+    this.shell = new Environment(variables, new InputProblems());
   }
 
   /**
@@ -110,7 +110,7 @@ public final class LoginToken {
     throw new InvalidInputException(
         "Configuration error",
         "The token helper %s %s. Correct token_helper in %s, or set VAULT_TOKEN."
-            .formatted(Printable.line(program), problem, config));
+            .formatted(Printable.escapeLine(program), problem, config));
   }
 
   /**

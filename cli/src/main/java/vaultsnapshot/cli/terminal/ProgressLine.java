@@ -35,12 +35,12 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   public ProgressLine(CommandContext context) {
     this.context = context;
     this.err = context.err();
-    this.terminal = context.terminal();
+    this.terminal = context.isInteractive();
     this.clock = context.clock();
   }
 
   @Override
-  public synchronized void reached(String stage, long bytes, Optional<Long> sizeBytes) {
+  public synchronized void onProgress(String stage, long bytes, Optional<Long> sizeBytes) {
     Instant now = clock.instant();
     if (bytes == 0) {
       clear();

@@ -19,7 +19,7 @@ public final class RedirectedOutput extends FilterOutputStream {
    * commands that may change the cluster, and therefore prompt. Other commands can print gigabytes,
    * or secrets.
    */
-  private static volatile boolean isKeeping;
+  private static volatile boolean isRecording;
 
   private final ByteArrayOutputStream sinceLastQuestion = new ByteArrayOutputStream();
   private final int descriptor;
@@ -34,8 +34,8 @@ public final class RedirectedOutput extends FilterOutputStream {
     this.descriptor = descriptor;
   }
 
-  public static void startKeeping() {
-    isKeeping = true;
+  public static void startRecording() {
+    isRecording = true;
   }
 
   @Override
@@ -45,7 +45,7 @@ public final class RedirectedOutput extends FilterOutputStream {
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
-    if (isKeeping) {
+    if (isRecording) {
       sinceLastQuestion.write(bytes, offset, length);
     }
     out.write(bytes, offset, length);

@@ -18,10 +18,12 @@ public final class Rows {
   }
 
   /**
-   * Returns a labeled row that lists as many of the texts as {@code folding} allows, and counts the
-   * rest.
+   * Returns a labeled row that lists as many of the texts as {@code listLimit} allows, and counts
+   * the rest.
    */
-  public static String row(String label, List<String> texts, Folding folding) {
-    return row(label, folding.first(texts).stream().map(folding::cut).toArray(String[]::new));
+  public static String row(String label, List<String> texts, ListLimit listLimit) {
+    return row(
+        label,
+        listLimit.shorten(texts).stream().map(listLimit::shortenLine).toArray(String[]::new));
   }
 }

@@ -28,7 +28,7 @@ public final class SafeOutput extends PrintStream {
    * Returns whether standard output is a terminal. Asks a shell, because Java detects a terminal
    * only if standard input is a terminal too.
    */
-  public static boolean isTerminal() throws IOException, InterruptedException {
+  public static boolean isStdoutTerminal() throws IOException, InterruptedException {
     ProcessBuilder test =
         new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);
     test.environment().clear();
@@ -41,6 +41,6 @@ public final class SafeOutput extends PrintStream {
 
   @Override
   public void print(@Nullable String text) {
-    super.print(Printable.lines(secrets.hideIn(String.valueOf(text))));
+    super.print(Printable.escapeKeepingLineBreaks(secrets.hideIn(String.valueOf(text))));
   }
 }

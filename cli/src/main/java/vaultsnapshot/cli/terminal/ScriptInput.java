@@ -32,7 +32,7 @@ public final class ScriptInput extends InputStream {
    * Runs a task that may read keys. A yes/no answer that precedes the keys is held back until the
    * task ends.
    */
-  public <T> T withKeysFirst(Task<T> task) throws IOException, InterruptedException {
+  public <T> T readKeysBeforeAnswers(Task<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
       return task.run();

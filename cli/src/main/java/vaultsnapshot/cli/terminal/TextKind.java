@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.terminal;
 
-/** What a text is for, from which {@link Placement} decides where it goes. */
+/** What a text is for, from which {@link OutputMode} decides where it goes. */
 public enum TextKind {
   /** The step that is running. */
   PROGRESS,

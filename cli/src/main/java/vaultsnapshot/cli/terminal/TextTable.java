@@ -26,7 +26,7 @@ public final class TextTable {
   }
 
   public TextTable row(String... cells) {
-    rows.add(Stream.of(cells).map(Printable::line).toList());
+    rows.add(Stream.of(cells).map(Printable::escapeLine).toList());
     for (int i = 0; i < cells.length; i++) {
       widths.merge(i, rows.getLast().get(i).length(), Math::max);
     }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
-import vaultsnapshot.cli.selection.OtherSnapshots;
+import vaultsnapshot.cli.selection.OtherToolHints;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -113,14 +113,15 @@ final class IncidentPicker {
           "Since %s, %s"
               .formatted(
                   all.getLast().from().takenAt(),
-                  IntervalSummary.ofHidden(all.size() - rows.size(), !rows.isEmpty())));
+                  IntervalSummary.describeHiddenIntervals(
+                      all.size() - rows.size(), !rows.isEmpty())));
     }
     if (rows.isEmpty() && !scope.paths().isEmpty()) {
-      context.note("If you expected changes, check --path.");
-      changes.translations().forEach(each -> context.note(each.advice(context.namespace())));
+      context.inform("If you expected changes, check --path.");
+      changes.corrections().forEach(each -> context.inform(each.advice(context.namespace())));
     }
     if (rows.isEmpty()) {
-      OtherSnapshots.hint(context);
+      OtherToolHints.printHint(context);
     }
     if (changes.countUnreadableAtEnd() > 0) {
       context.warn(

@@ -10,10 +10,10 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.cli.selection.SnapshotGap;
 import vaultsnapshot.cli.selection.TimeConverter;
-import vaultsnapshot.cli.selection.UncoveredTime;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -27,10 +27,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> options) {
 
   /** Refuses a plan that would revert secrets that were written only outside the typed times. */
-  InvalidInputException ofWritesOutside(PreparedUndo refused) throws IOException {
+  InvalidInputException ofWritesOutside(ReviewableUndo refused) throws IOException {
     String keep =
         hasChangesInside(refused)
-            ? keeping(refused, refused.inputs().to())
+            ? commandExcludingOutsideWrites(refused, refused.inputs().to())
                 .map("To keep those writes, run:"::concat)
                 .orElse(
                     "To keep those writes, list the other changes in a file, and pass it to --paths.")
@@ -41,7 +41,7 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
                 writesOutside(refused),
                 keep,
                 refused.inputs().snapshots().getFirst().takenAt(),
-                betweenSnapshots(refused).map(":"::concat).orElse(".")));
+                commandWithSnapshotLocations(refused).map(":"::concat).orElse(".")));
   }
 
   /**
@@ -52,11 +52,11 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
    * @param shorter the plan up to the snapshot before the end time, if one could be made
    */
   InvalidInputException ofEndTime(
-      Instant start, Optional<PreparedUndo> longer, Optional<PreparedUndo> shorter)
+      Instant start, Optional<ReviewableUndo> longer, Optional<ReviewableUndo> shorter)
       throws IOException {
     StringBuilder text =
         new StringBuilder("No snapshot matches your end time, so the cluster was not changed.\n")
-            .append(longerPeriod(start));
+            .append(explainLongerPeriod(start));
     if (!options.contains("--dry-run")) {
       text.append(
           " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.");
@@ -66,7 +66,7 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
           offer(
               "To revert all of those changes",
               longer.get(),
-              end().next().map(UncoveredTime.Next::name)));
+              end().next().map(SnapshotGap.Next::name)));
     }
     if (shorter.isPresent() && hasChangesInside(shorter.get())) {
       text.append(
@@ -74,22 +74,22 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
               "If the incident was over by %s, and you want to revert every change from %s until then"
                   .formatted(end().snapshotTime(), start),
               shorter.get(),
-              lastSnapshot(shorter.get())));
+              toLocation(shorter.get())));
     }
     return new InvalidInputException(text.toString());
   }
 
-  private UncoveredTime end() {
-    return times.uncovered().orElseThrow();
+  private SnapshotGap end() {
+    return times.endTimeGap().orElseThrow();
   }
 
-  private String longerPeriod(Instant firstTime) {
-    UncoveredTime end = end();
+  private String explainLongerPeriod(Instant firstTime) {
+    SnapshotGap end = end();
     String asked =
-        TimeConverter.timeOfDay(times.typedFrom())
-            .map(
-                start -> "You asked to revert changes from %s to %s.".formatted(start, end.asked()))
-            .orElse("You asked to revert changes up to %s.".formatted(end.asked()));
+        TimeConverter.parseDateTime(times.typedFrom())
+            .map(start ->
+                "You asked to revert changes from %s to %s.".formatted(start, end.requestedTime()))
+            .orElse("You asked to revert changes up to %s.".formatted(end.requestedTime()));
     return end.next()
         .map(next ->
             "%s 'undo' can only compare snapshots, and the nearest ones cover a longer period: %s to %s. Every change between them would be reverted, including intended ones."
@@ -104,14 +104,15 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
    * reverted writes outside the typed times. So it excludes those writes, or else selects the
    * snapshots by their locations.
    */
-  private String offer(String purpose, PreparedUndo plan, Optional<String> to) throws IOException {
-    Optional<String> keeping = keeping(plan, to);
+  private String offer(String purpose, ReviewableUndo plan, Optional<String> to)
+      throws IOException {
+    Optional<String> keeping = commandExcludingOutsideWrites(plan, to);
     String exception =
-        plan.plan().writtenOutside().isEmpty()
+        plan.plan().pathsWrittenOutsideWindow().isEmpty()
             ? ""
             : (keeping.isPresent() ? ", except " : ", including ") + writesOutside(plan);
     return keeping
-        .or(() -> betweenSnapshots(plan))
+        .or(() -> commandWithSnapshotLocations(plan))
         .map(command -> "\n%s%s, run:%s".formatted(purpose, exception, command))
         .orElse("");
   }
@@ -120,46 +121,48 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
    * Returns the command that keeps the writes outside the typed times, unless {@code --exclude}
    * can't name them, or nothing else would be left.
    */
-  private Optional<String> keeping(PreparedUndo plan, Optional<String> to) throws IOException {
-    Set<FullPath> outside = plan.plan().writtenOutside();
-    return outside.isEmpty() || (hasChangesInside(plan) && plan.planned().canExclude(outside))
+  private Optional<String> commandExcludingOutsideWrites(ReviewableUndo plan, Optional<String> to)
+      throws IOException {
+    Set<FullPath> outside = plan.plan().pathsWrittenOutsideWindow();
+    return outside.isEmpty() || (hasChangesInside(plan) && plan.plannedRun().canExclude(outside))
         ? render(plan, plan.inputs().from(), to, outside)
         : Optional.empty();
   }
 
-  private Optional<String> betweenSnapshots(PreparedUndo plan) {
-    return render(plan, times.first().location(), lastSnapshot(plan), Set.of());
+  private Optional<String> commandWithSnapshotLocations(ReviewableUndo plan) {
+    return render(plan, times.fromSnapshot().location(), toLocation(plan), Set.of());
   }
 
   private Optional<String> render(
-      PreparedUndo plan, String from, Optional<String> to, Set<FullPath> excluded) {
+      ReviewableUndo plan, String from, Optional<String> to, Set<FullPath> excluded) {
     return commands.render(
         SuggestedUndo.of(plan.arguments(), from, to, Exclusions.of(excluded, Set.of()))
             .withOptions(options));
   }
 
-  private static Optional<String> lastSnapshot(PreparedUndo plan) {
+  private static Optional<String> toLocation(ReviewableUndo plan) {
     return plan.inputs().snapshots().stream()
         .skip(1)
         .map(PlanReport.Snapshot::location)
         .findFirst();
   }
 
-  private static boolean hasChangesInside(PreparedUndo plan) {
-    return plan.plan().changes().stream().anyMatch(change -> !change.writeTimes().areOutside());
+  private static boolean hasChangesInside(ReviewableUndo plan) {
+    return plan.plan().changes().stream()
+        .anyMatch(change -> !change.writeTimes().areOutsideWindow());
   }
 
-  private String writesOutside(PreparedUndo plan) {
+  private String writesOutside(ReviewableUndo plan) {
     List<String> secrets =
         plan.plan().changes().stream()
-            .filter(change -> change.writeTimes().areOutside())
+            .filter(change -> change.writeTimes().areOutsideWindow())
             .map(this::withWriteTimes)
             .toList();
     return "%s that %s only written outside your times (%s)"
         .formatted(
             Amounts.count(secrets.size(), "secret"),
             secrets.size() == 1 ? "was" : "were",
-            Problems.firstOf(secrets, "; "));
+            InputProblems.joinFirstTen(secrets, "; "));
   }
 
   private String withWriteTimes(PlannedChange change) {
@@ -169,6 +172,6 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
             .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
             .distinct()
             .toList();
-    return commands.path(change.path()) + " at " + Problems.firstOf(written, ", ");
+    return commands.path(change.path()) + " at " + InputProblems.joinFirstTen(written, ", ");
   }
 }

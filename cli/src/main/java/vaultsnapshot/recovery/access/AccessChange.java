@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param secretIds the AppRole secret IDs that become valid again
  */
 public record AccessChange(Optional<Attachments> attachments, List<SecretId> secretIds) {
-  public static final AccessChange PLAIN = new AccessChange(Optional.empty(), List.of());
+  public static final AccessChange WITHOUT_DETAILS = new AccessChange(Optional.empty(), List.of());
 
   /**
    * What a policy is attached to in the running cluster.
@@ -21,9 +21,9 @@ public record AccessChange(Optional<Attachments> attachments, List<SecretId> sec
    *     such as {@code role}
    * @param gap the reason why the counts are incomplete; empty if they are complete
    */
-  public record Attachments(Map<String, Integer> counts, Optional<Gap> gap) {}
+  public record Attachments(Map<String, Integer> counts, Optional<IncompleteReason> gap) {}
 
-  public enum Gap {
+  public enum IncompleteReason {
     /** The policy is {@code default}, which Vault attaches to tokens automatically. */
     DEFAULT_POLICY,
     PERMISSION_DENIED,

@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /** Counts the users, roles, entities and groups that have each policy of a namespace. */
 public final class PolicyHolders {
@@ -30,38 +30,40 @@ public final class PolicyHolders {
   private final Map<PolicyName, Map<String, Integer>> counts = new HashMap<>();
 
   /** The reason why the counts are incomplete; empty if they are complete. */
-  private Optional<AccessChange.Gap> gap = Optional.empty();
+  private Optional<AccessChange.IncompleteReason> gap = Optional.empty();
 
   PolicyHolders() {}
 
   /** Counts who has each policy of a namespace, using a fresh snapshot of the running cluster. */
-  public static PolicyHolders in(SnapshotMounts current, String namespace) throws IOException {
+  public static PolicyHolders countIn(SnapshotMounts current, String namespace) throws IOException {
     PolicyHolders holders = new PolicyHolders();
     if (current.namespace(namespace).isEmpty()) {
       return holders;
     }
-    List<String> folders =
-        new ArrayList<>(List.of(current.folderOf(current.system(namespace)) + "token/roles/"));
+    List<String> prefixes =
+        new ArrayList<>(
+            List.of(current.storagePrefixOf(current.systemMount(namespace)) + "token/roles/"));
     for (NamespacedMount mount : current.all()) {
       if (mount.namespace().equals(namespace) && mount.entry().isAuthMethod()) {
-        folders.add(current.folderOf(mount));
+        prefixes.add(current.storagePrefixOf(mount));
       } else if (mount.namespace().equals(namespace)
-          && mount.entry().rootType().equals("identity")) {
-        IdentityStore.read(current.snapshot(), current.folderOf(mount))
+          && mount.entry().typeWithoutNsPrefix().equals("identity")) {
+        IdentityStore.read(current.snapshot(), current.storagePrefixOf(mount))
             .all()
             .forEach(identity -> holders.add(identity.path(), identity.settings()));
       }
     }
-    RecordNames names = new RecordNames(current.snapshot());
+    StorageKeyParser keyParser = new StorageKeyParser(current.snapshot());
     current
         .snapshot()
         .scan(
-            folders,
+            prefixes,
             (key, content) -> {
-              RecordName name = names.of(key);
-              if (name.type().form().isJson() || name.type().form() == RecordType.Form.UNKNOWN) {
-                Json.object(new String(content.read(), UTF_8))
-                    .ifPresent(fields -> holders.add(name.itemName(), fields));
+              ParsedStorageKey parsedKey = keyParser.parse(key);
+              if (parsedKey.type().form().isJson()
+                  || parsedKey.type().form() == RecordType.Form.UNKNOWN) {
+                Json.parseObject(new String(content.read(), UTF_8))
+                    .ifPresent(fields -> holders.add(parsedKey.itemName(), fields));
               }
             });
     return holders;
@@ -96,13 +98,13 @@ public final class PolicyHolders {
     };
   }
 
-  synchronized void miss(AccessChange.Gap reason) {
+  synchronized void markIncomplete(AccessChange.IncompleteReason reason) {
     gap = Optional.of(reason);
   }
 
-  synchronized AccessChange.Attachments of(String policy) {
+  synchronized AccessChange.Attachments attachmentsOf(String policy) {
     return new AccessChange.Attachments(
         counts.getOrDefault(new PolicyName(policy), Map.of()),
-        policy.equals("default") ? Optional.of(AccessChange.Gap.DEFAULT_POLICY) : gap);
+        policy.equals("default") ? Optional.of(AccessChange.IncompleteReason.DEFAULT_POLICY) : gap);
   }
 }

@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * The details of an AppRole secret ID that are safe to print, because they can't be used to log in.
@@ -30,33 +30,33 @@ public record SecretId(String role, String accessor, String metadata, String cre
   /**
    * Reads a snapshot's AppRole secret IDs that haven't expired, the oldest first.
    *
-   * @param folders the storage prefixes of the AppRole auth methods to search
+   * @param prefixes the storage prefixes of the AppRole auth methods to search
    * @param isWanted the filter that selects secret IDs by their storage keys
    */
-  public static List<SecretId> in(
-      OpenSnapshot snapshot, List<String> folders, Predicate<String> isWanted, Instant now)
+  public static List<SecretId> readAll(
+      OpenSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)
       throws IOException {
-    if (folders.isEmpty()) {
+    if (prefixes.isEmpty()) {
       return List.of();
     }
-    RecordNames names = new RecordNames(snapshot);
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Map<String, String> roles = new HashMap<>();
     List<ItemPart> stored = new ArrayList<>();
     snapshot.scan(
-        folders,
+        prefixes,
         (key, content) -> {
-          RecordName name = names.of(key);
-          if (name.type().form() == RecordType.Form.APP_ROLE) {
-            ItemPart role = RecordReader.read(name, content.read(), now).getFirst();
-            role.secretIdFolder().ifPresent(folder -> roles.put(folder, role.path()));
-          } else if (name.type().form() == RecordType.Form.SECRET_ID && isWanted.test(key)) {
-            stored.add(RecordReader.read(name, content.read(), now).getFirst());
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          if (parsedKey.type().form() == RecordType.Form.APP_ROLE) {
+            ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
+            role.secretIdPrefix().ifPresent(prefix -> roles.put(prefix, role.path()));
+          } else if (parsedKey.type().form() == RecordType.Form.SECRET_ID && isWanted.test(key)) {
+            stored.add(RecordReader.read(parsedKey, content.read(), now).getFirst());
           }
         });
     return stored.stream()
         .filter(secretId -> !hasExpired(secretId, now))
         .flatMap(secretId ->
-            Optional.ofNullable(roles.get(secretId.source().secretIdFolder()))
+            Optional.ofNullable(roles.get(secretId.parsedKey().secretIdPrefix()))
                 .map(role -> of(role, secretId.fields()))
                 .stream())
         .sorted(Comparator.comparing(SecretId::createdAt))

@@ -23,18 +23,18 @@ public record AccessGain(Set<String> attached, Set<String> widened) {
    * The gain of a write that could attach any policy, such as one that enables an entity or adds an
    * alias.
    */
-  public static final AccessGain ANY_POLICY = attaching(Set.of(ANY));
+  public static final AccessGain ANY_POLICY = ofAttached(Set.of(ANY));
 
-  public static AccessGain attaching(Set<String> policies) {
+  public static AccessGain ofAttached(Set<String> policies) {
     return new AccessGain(policies, Set.of());
   }
 
-  public AccessGain widening(Collection<String> more) {
+  public AccessGain withWidened(Collection<String> more) {
     return new AccessGain(
         attached, Stream.concat(widened.stream(), more.stream()).collect(Collectors.toSet()));
   }
 
-  boolean includeAnyOf(AccessGain other) {
+  boolean overlaps(AccessGain other) {
     return (attached.contains(ANY) && !other.attached.isEmpty())
         || !Collections.disjoint(attached, other.attached)
         || !Collections.disjoint(widened, other.widened);

@@ -8,11 +8,11 @@ import vaultsnapshot.recovery.saved.Replannable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * A planned {@code recover} or {@code undo}. To apply it, run {@code writes()} with a {@link
+ * A planned {@code recover} or {@code undo}. To apply it, run {@code writePlan()} with a {@link
  * PlanRunner}, and pass the runner's result to {@link #conclude}.
  */
 public interface PlannedRun<R> extends Replannable<R> {
-  WritePlan writes();
+  WritePlan writePlan();
 
   /**
    * Returns the plan of the pause, if one is needed. The first call runs its preflight checks
@@ -24,7 +24,7 @@ public interface PlannedRun<R> extends Replannable<R> {
    * Returns the older snapshot, from which the data is recovered, unless it comes from the cluster
    * itself.
    */
-  Optional<OpenSnapshot> sourceIfAny();
+  Optional<OpenSnapshot> findSourceSnapshot();
 
   /**
    * Deletes the local copy of the running cluster's snapshot, to free disk space for the snapshots

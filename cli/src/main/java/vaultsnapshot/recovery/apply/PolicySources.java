@@ -38,8 +38,8 @@ public record PolicySources(
     }
     PolicySources current = this;
     for (int i = 0; i < ordered.size() - 1; i++) {
-      for (OwnChange change : ordered.get(i).ownChanges()) {
-        current = current.after(change);
+      for (OperatorAccessChange change : ordered.get(i).operatorChanges()) {
+        current = current.afterChange(change);
       }
       if (!current.mayHaveRights()) {
         return Optional.of(ordered.get(i));
@@ -48,7 +48,7 @@ public record PolicySources(
     return Optional.empty();
   }
 
-  private PolicySources after(OwnChange change) {
+  private PolicySources afterChange(OperatorAccessChange change) {
     return switch (change.kind()) {
       case GAINS_POLICY, LOSES_POLICY ->
           new PolicySources(tokenPolicies, entityId, apply(change, policies), parents);
@@ -57,15 +57,16 @@ public record PolicySources(
     };
   }
 
-  private static Map<String, Set<String>> apply(OwnChange change, Map<String, Set<String>> before) {
-    Set<String> targets = new HashSet<>(before.getOrDefault(change.holder(), Set.of()));
+  private static Map<String, Set<String>> apply(
+      OperatorAccessChange change, Map<String, Set<String>> before) {
+    Set<String> targets = new HashSet<>(before.getOrDefault(change.identityId(), Set.of()));
     if (change.isGain()) {
-      targets.add(change.target());
+      targets.add(change.policyOrGroup());
     } else {
-      targets.remove(change.target());
+      targets.remove(change.policyOrGroup());
     }
     Map<String, Set<String>> after = new HashMap<>(before);
-    after.replace(change.holder(), targets);
+    after.replace(change.identityId(), targets);
     return after;
   }
 

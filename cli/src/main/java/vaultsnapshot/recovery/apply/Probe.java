@@ -12,15 +12,15 @@ import vaultsnapshot.core.tasks.IoRunnable;
  */
 @FunctionalInterface
 public interface Probe {
-  Reading DONE = new Done();
-  Reading CHANGED = new Changed("");
+  ItemState DONE = new Done();
+  ItemState CHANGED = new Changed("");
 
-  Reading read() throws IOException, InterruptedException;
+  ItemState read() throws IOException, InterruptedException;
 
-  sealed interface Reading {}
+  sealed interface ItemState {}
 
   /** The item already has the state that the plan wants it to have. */
-  record Done() implements Reading {}
+  record Done() implements ItemState {}
 
   /**
    * The item is still as it was when the plan was made, so it needs to be written.
@@ -28,7 +28,7 @@ public interface Probe {
    * @param write the action that writes the item. Where Vault supports check-and-set, it uses the
    *     version from this read
    */
-  record Pending(IoRunnable write) implements Reading {}
+  record Pending(IoRunnable write) implements ItemState {}
 
   /**
    * The item matches neither the state that the plan saw nor the wanted state.
@@ -36,23 +36,23 @@ public interface Probe {
    * @param explanation sentences for the user on how the item differs from the wanted state; may be
    *     empty
    */
-  record Changed(String explanation) implements Reading {}
+  record Changed(String explanation) implements ItemState {}
 
   /**
    * Wraps a probe, which reads an item before and after its write, so that a successful write isn't
    * read back. The item is read again only if the write returned an error.
    */
-  static Probe trusting(Probe probe) {
+  static Probe withoutReadBack(Probe probe) {
     AtomicBoolean isAccepted = new AtomicBoolean();
     return () -> {
-      Reading reading = isAccepted.get() ? DONE : probe.read();
-      if (reading instanceof Pending(IoRunnable write)) {
+      ItemState itemState = isAccepted.get() ? DONE : probe.read();
+      if (itemState instanceof Pending(IoRunnable write)) {
         return new Pending(() -> {
           write.run();
           isAccepted.set(true);
         });
       }
-      return reading;
+      return itemState;
     };
   }
 
@@ -60,9 +60,9 @@ public interface Probe {
    * Returns a probe for a request whose effect can't be read through Vault's API. The request is
    * always sent, and counts as done if Vault accepts it. After an error, its effect is unknown.
    */
-  static Probe blind(IoRunnable request) {
+  static Probe unverifiable(IoRunnable request) {
     AtomicBoolean isSent = new AtomicBoolean();
-    return trusting(() -> {
+    return withoutReadBack(() -> {
       if (isSent.getAndSet(true)) {
         throw new ExplainedException("Vault's API doesn't show whether the request took effect.");
       }

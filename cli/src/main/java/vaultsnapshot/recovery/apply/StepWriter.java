@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.vault.AcceptedWrites;
+import vaultsnapshot.vault.WriteTracker;
 
 /**
  * Performs the writes of one plan step, and records the result of each. It rejects any item path
@@ -33,16 +33,16 @@ public final class StepWriter {
    * returned an error took effect anyway. If thousands of writes are rejected, waiting for each
    * would take hours.
    */
-  private static final int PATIENT_FAILURES = 20;
+  private static final int MAX_FAILURES_TO_WAIT_FOR = 20;
 
   private final List<FullPath> paths;
   private final Set<FullPath> allowed;
-  private final Set<FullPath> reported = ConcurrentHashMap.newKeySet();
-  private final Outcomes outcomes;
+  private final Set<FullPath> succeeded = ConcurrentHashMap.newKeySet();
+  private final PathOutcomes outcomes;
   private final IoRunnable ping;
-  private final Polling polling;
+  private final PollingClock polling;
 
-  StepWriter(WriteStep step, Outcomes outcomes, IoRunnable ping, Polling polling) {
+  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollingClock polling) {
     this.paths = step.paths();
     this.allowed = new HashSet<>(paths);
     this.outcomes = outcomes;
@@ -66,7 +66,7 @@ public final class StepWriter {
    *     don't each have to time out
    */
   public boolean attempt(FullPath path, Probe probe) throws IOException, InterruptedException {
-    return attempt(List.of(listed(path)), probe);
+    return attempt(List.of(requireListed(path)), probe);
   }
 
   private boolean attempt(List<FullPath> items, Probe probe)
@@ -77,20 +77,20 @@ public final class StepWriter {
         case Probe.Changed _ -> throw new ChangedSincePlan();
         case Probe.Done _ -> {}
       }
-      reported.addAll(items);
+      succeeded.addAll(items);
       outcomes.succeed(items);
       return true;
     } catch (ExplainedException failure) {
-      String reason = LostLeader.ofRequest(failure);
+      String reason = WriteFailureTexts.ofRequest(failure);
       try {
         if (failure.canRetry()) {
           ping.run();
         }
       } catch (ExplainedException outage) {
-        reason = LostLeader.ofOutage(failure);
+        reason = WriteFailureTexts.ofOutage(failure);
         throw outage;
       } finally {
-        outcomes.fail(items, Problem.ERROR.note(reason));
+        outcomes.fail(items, ItemProblem.ERROR.note(reason));
       }
       return false;
     }
@@ -98,20 +98,20 @@ public final class StepWriter {
 
   private void writeAndReadBack(List<FullPath> items, IoRunnable write, Probe probe)
       throws IOException, InterruptedException {
-    outcomes.sending(items);
+    outcomes.markSending(items);
     Optional<ExplainedException> error = Optional.empty();
-    AcceptedWrites accepted = new AcceptedWrites();
+    WriteTracker accepted = new WriteTracker();
     try {
       accepted.watch(write);
     } catch (FollowUpFailed failure) {
-      items.forEach(path -> needsRepair(path, failure.getMessage()));
+      items.forEach(path -> reportNeedsRepair(path, failure.getMessage()));
     } catch (ExplainedException failure) {
       error = Optional.of(failure);
     }
-    boolean wasAccepted = error.isEmpty() || accepted.any();
+    boolean wasAccepted = error.isEmpty() || accepted.anyAccepted();
     boolean mayLandLate =
         accepted.anyUnknown() || error.filter(ExplainedException::canRetry).isPresent();
-    Probe.Reading after = readBack(probe, error, wasAccepted, mayLandLate);
+    Probe.ItemState after = readBack(probe, error, wasAccepted, mayLandLate);
     boolean showsEffect = !(after instanceof Probe.Pending);
     boolean isEffectKnown =
         switch (after) {
@@ -119,37 +119,37 @@ public final class StepWriter {
           // The old state can come from a lagging standby, or precede a write that is on its way.
           case Probe.Pending _ -> !wasAccepted && !accepted.anyInFlight();
           // If a proxy sent the write twice, check-and-set may have refused only the second one.
-          case Probe.Changed _ -> wasAccepted || !accepted.anyOutdated();
+          case Probe.Changed _ -> wasAccepted || !accepted.anyCasConflict();
         };
     if (isEffectKnown) {
-      outcomes.readBack(items, showsEffect);
+      outcomes.markVerified(items, showsEffect);
     }
     if (!(after instanceof Probe.Done)) {
       if (accepted.anyInFlight()) {
-        outcomes.explain(items, Problem.MAY_STILL_ARRIVE);
-      } else if (accepted.anyOutdated() && showsEffect) {
-        outcomes.explain(items, Problem.WRITTEN_MEANWHILE);
+        outcomes.addExplanation(items, ItemProblem.MAY_STILL_ARRIVE);
+      } else if (accepted.anyCasConflict() && showsEffect) {
+        outcomes.addExplanation(items, ItemProblem.WRITTEN_MEANWHILE);
       }
       // After Vault's refusal, such as a failed check-and-set, any change is someone else's.
       boolean isRefused = !mayLandLate || (accepted.wasRefusedByGateway() && !showsEffect);
       if (!wasAccepted && isRefused) {
-        outcomes.refused(items);
+        outcomes.markRefused(items);
       }
       throw error.orElseGet(() -> stillDiffers(after));
     }
   }
 
-  private Probe.Reading readBack(
+  private Probe.ItemState readBack(
       Probe probe, Optional<ExplainedException> error, boolean wasAccepted, boolean mayLandLate)
       throws IOException, InterruptedException {
-    boolean isPatient = outcomes.failureCount() < PATIENT_FAILURES;
+    boolean isPatient = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
       if (error.isEmpty() || (mayLandLate && isPatient)) {
-        if (polling.until(STANDBY_DELAY, () -> probe.read() instanceof Probe.Done)) {
+        if (polling.pollUntil(STANDBY_DELAY, () -> probe.read() instanceof Probe.Done)) {
           return Probe.DONE;
         }
       } else if (wasAccepted && isPatient) {
-        polling.until(STANDBY_DELAY, () -> !(probe.read() instanceof Probe.Pending));
+        polling.pollUntil(STANDBY_DELAY, () -> !(probe.read() instanceof Probe.Pending));
       }
       // Read once more outside the polling, which ignores errors, so that a failing read is
       // reported.
@@ -158,12 +158,12 @@ public final class StepWriter {
       throw error.orElseGet(() ->
           new ExplainedException(
               "Vault accepted the write, but reading it back failed: "
-                  + LostLeader.ofRequest(unreadable),
+                  + WriteFailureTexts.ofRequest(unreadable),
               unreadable));
     }
   }
 
-  private static ExplainedException stillDiffers(Probe.Reading after) {
+  private static ExplainedException stillDiffers(Probe.ItemState after) {
     return new ExplainedException(
         after instanceof Probe.Changed(String explanation)
             ? ("Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again. "
@@ -184,10 +184,10 @@ public final class StepWriter {
    * Returns whether the write of {@code prerequisite} has failed. If so, this step's remaining
    * items are marked as failed too.
    */
-  public boolean isBlockedBy(FullPath prerequisite) {
+  public boolean failRestIfBlockedBy(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {
-      failRest(Problem.BLOCKED.about(prerequisite));
+      failRest(ItemProblem.BLOCKED.noteAbout(prerequisite));
     }
     return hasFailed;
   }
@@ -196,49 +196,50 @@ public final class StepWriter {
    * Sets the advice to show if the item's write doesn't finish, for cases that running the command
    * again wouldn't repair.
    */
-  public void ifUnfinished(FullPath path, Note remedy) {
-    outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, true));
+  public void setAdviceIfUnfinished(FullPath path, Note remedy) {
+    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(remedy, true));
   }
 
   /**
    * Sets the advice to show if the item's write doesn't finish, and may have partly changed the
-   * item. Unlike with {@link #ifUnfinished}, it isn't shown for an item that is known to be
-   * untouched.
+   * item. Unlike with {@link #setAdviceIfUnfinished}, it isn't shown for an item that is known to
+   * be untouched.
    */
-  public void ifPartlyWritten(FullPath path, Note remedy) {
-    outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, false));
+  public void setAdviceIfPartlyWritten(FullPath path, Note remedy) {
+    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(remedy, false));
   }
 
-  public void withdrawRemedy(FullPath path) {
-    outcomes.withdrawRemedy(listed(path));
+  public void clearAdvice(FullPath path) {
+    outcomes.clearAdvice(requireListed(path));
   }
 
   /**
    * Reports that an item was written, but needs a manual repair before it works. Later steps still
    * run.
    */
-  public void needsRepair(FullPath path, String message) {
-    outcomes.remark(
-        new Skip(listed(path), Skip.Category.NEEDS_REPAIR, Problem.ERROR.note(message)));
+  public void reportNeedsRepair(FullPath path, String message) {
+    outcomes.addSkip(
+        new Skip(requireListed(path), Skip.Category.NEEDS_REPAIR, ItemProblem.ERROR.note(message)));
   }
 
   /**
    * Reports parts of a written item that weren't recovered, which only became known when the item
    * was read back.
    */
-  public void omitted(FullPath path, List<Note> notes) {
+  public void reportOmissions(FullPath path, List<Note> notes) {
     if (!notes.isEmpty()) {
-      outcomes.remark(new Skip(listed(path), Skip.Category.OMITTED, notes));
+      outcomes.addSkip(new Skip(requireListed(path), Skip.Category.OMITTED, notes));
     }
   }
 
   void failRest(Note reason) {
-    outcomes.fail(paths.stream().filter(path -> !reported.contains(path)).toList(), reason);
+    outcomes.fail(paths.stream().filter(path -> !succeeded.contains(path)).toList(), reason);
   }
 
-  private FullPath listed(FullPath path) {
+  private FullPath requireListed(FullPath path) {
     if (!allowed.contains(path)) {
-      throw new IllegalArgumentException("This step doesn't list " + Printable.line(path.text()));
+      throw new IllegalArgumentException(
+          "This step doesn't list " + Printable.escapeLine(path.text()));
     }
     return path;
   }

@@ -21,13 +21,13 @@ import java.util.TreeSet;
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> ORDER =
-      Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockout().isPresent());
+      Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockoutRisk().isPresent());
 
-  private final List<WriteStep> ownGroups;
+  private final List<WriteStep> operatorGroups;
   private final boolean defersAccess;
 
   private WriteOrder(List<WriteStep> steps) {
-    ownGroups = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
+    operatorGroups = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
     defersAccess =
         steps.stream()
             .filter(step -> step.isDenied() && step.changesAccess())
@@ -41,12 +41,12 @@ final class WriteOrder {
     // Sort once before steps are moved to later phases, so that steps that end up in the same phase
     // keep the order of their original phases.
     sorted.sort(ORDER);
-    sorted.replaceAll(step -> step.in(order.earliestPhase(step)));
+    sorted.replaceAll(step -> step.inPhase(order.earliestPhase(step)));
     sorted.sort(ORDER);
     // Delay the steps that could lock the operator out, starting with the last. Each moves to just
     // before the first grant that depends on it, and that grant may itself have been delayed.
     for (int i = sorted.size() - 1; i >= 0; i--) {
-      if (sorted.get(i).lockout().isPresent()) {
+      if (sorted.get(i).lockoutRisk().isPresent()) {
         sorted.set(i, delay(sorted.get(i), sorted));
       }
     }
@@ -77,26 +77,26 @@ final class WriteOrder {
   }
 
   private Phase phaseOfPolicy(WriteStep policy) {
-    AccessGain attachment = AccessGain.attaching(policy.grants().widened());
-    if (ownGroups.stream()
+    AccessGain attachment = AccessGain.ofAttached(policy.grants().widened());
+    if (operatorGroups.stream()
         .anyMatch(group ->
-            group.namespace().equals(policy.namespace())
-                && group.grants().includeAnyOf(attachment))) {
+            group.namespace().equals(policy.namespace()) && group.grants().overlaps(attachment))) {
       return Phase.POLICIES;
     }
-    if (policy.isDenied() || (defersAccess && !policy.mayReturnOwnRights())) {
+    if (policy.isDenied() || (defersAccess && !policy.mayRestoreOperatorAccess())) {
       return Phase.DEFERRED_POLICIES;
     }
-    return ownGroups.stream().anyMatch(policy::dependsOn)
+    return operatorGroups.stream().anyMatch(policy::dependsOn)
         ? Phase.DETACHED_POLICIES
         : Phase.POLICIES;
   }
 
   private static WriteStep delay(WriteStep own, List<WriteStep> all) {
-    return own.in(
+    return own.inPhase(
         all.stream()
             .filter(other -> other.phase().compareTo(own.phase()) > 0)
-            .filter(other -> other.dependsOn(own) || (other.isDenied() && own.mayReturnOwnRights()))
+            .filter(other ->
+                other.dependsOn(own) || (other.isDenied() && own.mayRestoreOperatorAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder())
             .map(new TreeSet<>(List.of(Phase.values()))::lower)

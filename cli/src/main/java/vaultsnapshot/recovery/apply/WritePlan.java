@@ -9,42 +9,42 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Everything that a run will write. The plan that the user reviews is derived from its steps. */
 public final class WritePlan {
   /** The pseudo item path under which a plan lists problems with the operator's own token. */
-  public static final FullPath OWN_TOKEN = new FullPath("auth/token/lookup-self");
+  public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
   private final List<WriteStep> unordered;
   private final List<WriteStep> steps;
-  private final PauseContent pause;
+  private final PauseContent pauseContent;
   private final IoRunnable ping;
   private final Plan plan;
 
   /**
    * Creates a plan, and sorts its steps by phase.
    *
-   * @param pause the storage records that the step in {@link Phase#PAUSE} writes
+   * @param pauseContent the storage records that the step in {@link Phase#PAUSE} writes
    * @param unchanged the number of compared items that need no write
    * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
   public WritePlan(
       List<WriteStep> steps,
-      PauseContent pause,
+      PauseContent pauseContent,
       List<Skip> skipped,
       List<Note> notices,
       int unchanged,
       IoRunnable ping) {
     this(
         WriteOrder.of(steps, PolicySources.UNKNOWN),
-        pause,
+        pauseContent,
         ping,
         Plan.of(changesOf(steps), skipped, notices, unchanged).withNotices(lockouts(steps)),
         steps);
@@ -52,12 +52,12 @@ public final class WritePlan {
 
   private WritePlan(
       List<WriteStep> steps,
-      PauseContent pause,
+      PauseContent pauseContent,
       IoRunnable ping,
       Plan plan,
       List<WriteStep> unordered) {
     this.steps = steps;
-    this.pause = pause;
+    this.pauseContent = pauseContent;
     this.ping = ping;
     this.plan = plan;
     this.unordered = unordered;
@@ -68,11 +68,11 @@ public final class WritePlan {
    * is certain to be locked out in any case, the returned plan has a blocker that prevents applying
    * it. The cluster is only queried if a step changes that token's permissions.
    */
-  public WritePlan fittedTo(OperatorRights rights) throws IOException, InterruptedException {
-    boolean mayGain = unordered.stream().anyMatch(WriteStep::mayReturnOwnRights);
+  public WritePlan orderedFor(OperatorRights rights) throws IOException, InterruptedException {
+    boolean mayGain = unordered.stream().anyMatch(WriteStep::mayRestoreOperatorAccess);
     boolean mayLose =
         unordered.stream()
-            .flatMap(step -> step.ownChanges().stream())
+            .flatMap(step -> step.operatorChanges().stream())
             .anyMatch(change -> !change.isGain());
     if (!mayGain && !mayLose) {
       return this;
@@ -85,17 +85,17 @@ public final class WritePlan {
     if (lockout.isPresent()) {
       skipped.add(
           new Skip(
-              OWN_TOKEN,
+              OPERATOR_TOKEN_PATH,
               Skip.Category.BLOCKER,
               List.of(
-                  Problem.TOKEN_LOCKED_OUT.about(lockout.get().paths()),
-                  Problem.NEEDS_OTHER_TOKEN.note())));
+                  ItemProblem.TOKEN_LOCKED_OUT.noteAbout(lockout.get().paths()),
+                  ItemProblem.NEEDS_OTHER_TOKEN.note())));
     }
     return new WritePlan(
         ordered,
-        pause,
+        pauseContent,
         ping,
-        new Plan(plan.changes(), Skip.join(skipped), plan.notices(), plan.unchanged()),
+        new Plan(plan.changes(), Skip.join(skipped), plan.notices(), plan.unchangedCount()),
         unordered);
   }
 
@@ -108,20 +108,20 @@ public final class WritePlan {
   private static List<Note> lockouts(List<WriteStep> steps) {
     List<FullPath> paths =
         steps.stream()
-            .filter(step -> step.lockout().isPresent())
+            .filter(step -> step.lockoutRisk().isPresent())
             .flatMap(step -> step.paths().stream())
             .distinct()
             .sorted()
             .toList();
-    return paths.isEmpty() ? List.of() : List.of(Notice.AFFECTS_OWN_TOKEN.about(paths));
+    return paths.isEmpty() ? List.of() : List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(paths));
   }
 
   public Plan plan() {
     return plan;
   }
 
-  public PauseContent pause() {
-    return pause;
+  public PauseContent pauseContent() {
+    return pauseContent;
   }
 
   List<WriteStep> steps() {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.vault.Pinning;
+import vaultsnapshot.vault.SessionPinning;
 
 /** Makes sure that the requests of a pause or a restore reach the active node, and no standby. */
 public final class ActiveNodeRoute {
@@ -16,7 +16,7 @@ public final class ActiveNodeRoute {
    * @throws ExplainedException if a load balancer sends requests on one connection to different
    *     nodes
    */
-  public static VaultSession forPause(VaultSession cluster, TargetCluster target)
+  public static VaultSession pinForPause(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     return pin(cluster, target)
         .orElseThrow(() ->
@@ -28,14 +28,14 @@ public final class ActiveNodeRoute {
   }
 
   /**
-   * Returns a session whose requests reach only the active node, as {@link #forPause} does. If a
+   * Returns a session whose requests reach only the active node, as {@link #pinForPause} does. If a
    * load balancer makes that impossible, this fails only for OpenBao. HashiCorp Vault keeps the
    * given session, because its standbys redirect a snapshot upload.
    */
-  public static VaultSession forRestore(VaultSession cluster, TargetCluster target)
+  public static VaultSession pinForRestore(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     Optional<VaultSession> pinned = pin(cluster, target);
-    if (pinned.isEmpty() && target.openBao()) {
+    if (pinned.isEmpty() && target.isOpenBao()) {
       throw refusal(
           "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
               .formatted(cluster.node().address()),
@@ -47,12 +47,12 @@ public final class ActiveNodeRoute {
 
   private static Optional<VaultSession> pin(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
-    if (Pinning.isPinned(cluster) || target.standbys().isEmpty()) {
+    if (SessionPinning.isPinned(cluster) || target.standbys().isEmpty()) {
       return Optional.of(cluster);
     }
-    return cluster.vault().alternatesWithStandbys(cluster.node())
+    return cluster.vault().isBalancedPerRequest(cluster.node())
         ? Optional.empty()
-        : Optional.of(Pinning.pinned(cluster));
+        : Optional.of(SessionPinning.pinned(cluster));
   }
 
   private static ExplainedException refusal(

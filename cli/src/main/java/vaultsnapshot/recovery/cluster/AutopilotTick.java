@@ -26,18 +26,20 @@ public final class AutopilotTick {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration TOLERANCE = Duration.ofMillis(300);
   private static final Duration CHANGE_LIMIT = PERIOD.plusMillis(500);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final DataApi api;
-  private final DataApi patientApi;
-  private final Polling time;
+  private final DataApi retryingApi;
+  private final PollingClock polling;
 
-  public AutopilotTick(VaultSession cluster, Polling time) {
+  public AutopilotTick(VaultSession cluster, PollingClock polling) {
     // Don't wait and retry when a rate limit quota rejects a poll, because a delayed response says
     // nothing about the time of a tick.
-    this.api = DataApi.of(cluster.with(RateLimitWait.none()), "").within(ANSWER_LIMIT);
-    this.patientApi = DataApi.of(cluster, "");
-    this.time = time;
+    this.api =
+        DataApi.of(cluster.withRateLimitWait(RateLimitWait.none()), "")
+            .withTimeout(RESPONSE_TIMEOUT);
+    this.retryingApi = DataApi.of(cluster, "");
+    this.polling = polling;
   }
 
   /**
@@ -70,7 +72,7 @@ public final class AutopilotTick {
    */
   private void awaitQuota() throws InterruptedException {
     try {
-      patientApi.answerTo(STATE);
+      retryingApi.readRaw(STATE);
     } catch (VaultException _) {
       // Ignore the failure. If Vault is down, the caller's next request reports that.
     }
@@ -95,11 +97,11 @@ public final class AutopilotTick {
       // index with a delete, which leaves no data behind.
       api.delete("cubbyhole/vault-snapshot-tick");
     }
-    Instant limit = time.clock().instant().plus(CHANGE_LIMIT);
-    while (!before.isEmpty() && time.clock().instant().isBefore(limit)) {
-      time.sleeper().sleep(POLL);
+    Instant limit = polling.clock().instant().plus(CHANGE_LIMIT);
+    while (!before.isEmpty() && polling.clock().instant().isBefore(limit)) {
+      polling.sleeper().sleep(POLL);
       if (!readServers().equals(before)) {
-        return Optional.of(time.clock().instant());
+        return Optional.of(polling.clock().instant());
       }
     }
     return Optional.empty();

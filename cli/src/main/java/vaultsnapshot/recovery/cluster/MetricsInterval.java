@@ -44,8 +44,8 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
    * Parses a response of {@code sys/metrics}. Returns empty if it has an unexpected format, or
    * comes from a standby.
    */
-  static Optional<MetricsInterval> parse(JsonObject answer) {
-    if (!(answer.get("Samples") instanceof JsonArray samples) || isOfStandby(answer)) {
+  static Optional<MetricsInterval> parse(JsonObject response) {
+    if (!(response.get("Samples") instanceof JsonArray samples) || isOfStandby(response)) {
       return Optional.empty();
     }
     Map<String, Long> counts = new TreeMap<>();
@@ -66,7 +66,8 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
       }
     }
     try {
-      LocalDateTime start = LocalDateTime.parse(Json.text(answer, "Timestamp").orElse(""), GO_TIME);
+      LocalDateTime start =
+          LocalDateTime.parse(Json.text(response, "Timestamp").orElse(""), GO_TIME);
       return Optional.of(new MetricsInterval(start.toInstant(ZoneOffset.UTC), counts));
     } catch (DateTimeParseException otherForm) {
       return Optional.empty();
@@ -77,8 +78,8 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
    * Returns whether the metrics come from a standby node. Behind a load balancer, a new connection
    * can reach a standby, which reports its own metrics instead of the active node's.
    */
-  private static boolean isOfStandby(JsonObject answer) {
-    return Json.objects(answer, "Gauges").stream()
+  private static boolean isOfStandby(JsonObject response) {
+    return Json.objects(response, "Gauges").stream()
         .filter(gauge -> Json.text(gauge, "Name").orElse("").endsWith(".core.active"))
         .anyMatch(gauge -> Json.wholeNumber(gauge, "Value").equals(Optional.of(0L)));
   }

@@ -18,43 +18,44 @@ import vaultsnapshot.vault.DataApi;
  * The result of checking that a cluster's mounts respond. A mount whose plugin is missing is still
  * listed and can be tuned, but fails all requests.
  *
- * @param silent Vault's error for each failing mount, by its path including the namespace
- * @param unchecked the namespaces whose mounts the token can't list. The root namespace is the
- *     empty string
+ * @param errorsByMount Vault's error for each failing mount, by its path including the namespace
+ * @param uncheckedNamespaces the namespaces whose mounts the token can't list. The root namespace
+ *     is the empty string
  */
-public record MountCheck(Map<String, String> silent, List<String> unchecked) {
+public record MountCheck(Map<String, String> errorsByMount, List<String> uncheckedNamespaces) {
   public static final MountCheck NOT_POSSIBLE = new MountCheck(Map.of(), List.of(""));
 
-  static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+  static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Checks every mount in every namespace. */
-  public static MountCheck ofAll(VaultSession session, boolean openBao)
+  public static MountCheck checkAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all mounts at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession cluster = session.with(RateLimitWait.upTo(ANSWER_LIMIT));
+    VaultSession cluster = session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
     List<String> namespaces;
     try {
       namespaces = namespaces(cluster, openBao);
     } catch (VaultException refused) {
       return NOT_POSSIBLE;
     }
-    Map<String, String> silent = new ConcurrentSkipListMap<>();
+    Map<String, String> unavailable = new ConcurrentSkipListMap<>();
     List<String> unchecked = new ArrayList<>();
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
-        DataApi api = DataApi.of(cluster, namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
+        DataApi api =
+            DataApi.of(cluster, namespace.replaceFirst("/$", "")).withTimeout(RESPONSE_TIMEOUT);
         try {
           for (String path : mounts(api)) {
-            calls.add(
-                () -> findError(api, path).ifPresent(error -> silent.put(namespace + path, error)));
+            calls.add(() ->
+                findError(api, path).ifPresent(error -> unavailable.put(namespace + path, error)));
           }
         } catch (VaultException refused) {
           unchecked.add(namespace);
         }
       }
     });
-    return new MountCheck(silent, unchecked);
+    return new MountCheck(unavailable, unchecked);
   }
 
   /**
@@ -65,7 +66,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
     if (openBao) {
-      namespaces.addAll(DataApi.of(cluster, "").namespaces());
+      namespaces.addAll(DataApi.of(cluster, "").listNamespaces());
     }
     return namespaces;
   }
@@ -75,7 +76,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
    * moved when the restored snapshot was taken.
    */
   public boolean hasTainted() {
-    return silent.values().stream().anyMatch(MountCheck::isTainted);
+    return errorsByMount.values().stream().anyMatch(MountCheck::isTainted);
   }
 
   /**
@@ -83,7 +84,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
    * usual cause is its plugin.
    */
   public boolean hasUntainted() {
-    return !silent.values().stream().allMatch(MountCheck::isTainted);
+    return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }
 
   /**
@@ -100,7 +101,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
    */
   public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
     try {
-      api.requireHelp(path);
+      api.requireMountResponds(path);
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(failure.getMessage());

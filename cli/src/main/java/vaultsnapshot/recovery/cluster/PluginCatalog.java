@@ -44,7 +44,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     }
     // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.
     if (catalog.get().has("detailed")) {
-      return detailed()
+      return detailedEntries()
           .filter(plugin -> plugin.name().equals(name))
           .map(Plugin::version)
           .collect(Collectors.toSet());
@@ -55,7 +55,7 @@ public final class PluginCatalog implements Plugin.Catalog {
         : Set.of();
   }
 
-  private Stream<Plugin> detailed() {
+  private Stream<Plugin> detailedEntries() {
     return Json.objects(catalog.orElseGet(JsonObject::new), "detailed").stream()
         .map(entry ->
             new Plugin(

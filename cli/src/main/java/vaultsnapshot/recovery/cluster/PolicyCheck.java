@@ -19,19 +19,20 @@ import vaultsnapshot.vault.DataApi;
  * and if that fails, rejects every request from tokens that have it. Newer Vault versions are
  * stricter than older ones.
  *
- * @param broken Vault's error for each invalid policy, by its path including the namespace
- * @param complete whether the token may read all policies
+ * @param errorsByPolicy Vault's error for each invalid policy, by its path including the namespace
+ * @param isComplete whether the token may read all policies
  */
-public record PolicyCheck(Map<String, String> broken, boolean complete) {
+public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
   public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), false);
 
   /** Reads each policy in each namespace. */
-  public static PolicyCheck ofAll(VaultSession session, boolean openBao)
+  public static PolicyCheck checkAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession cluster = session.with(RateLimitWait.upTo(MountCheck.ANSWER_LIMIT));
-    DataApi api = DataApi.of(cluster, "").within(MountCheck.ANSWER_LIMIT);
+    VaultSession cluster =
+        session.withRateLimitWait(RateLimitWait.upTo(MountCheck.RESPONSE_TIMEOUT));
+    DataApi api = DataApi.of(cluster, "").withTimeout(MountCheck.RESPONSE_TIMEOUT);
     List<String> namespaces;
     try {
       namespaces = MountCheck.namespaces(cluster, openBao);
@@ -43,8 +44,8 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
         try {
-          for (String name : api.list(namespace + PolicyName.FOLDER)) {
-            calls.add(() -> read(api, namespace + PolicyName.FOLDER + name, broken, complete));
+          for (String name : api.list(namespace + PolicyName.API_PREFIX)) {
+            calls.add(() -> read(api, namespace + PolicyName.API_PREFIX + name, broken, complete));
           }
         } catch (VaultException refused) {
           complete.set(false);
@@ -56,20 +57,20 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
 
   /** Returns this result without the policies at the given paths. */
   public PolicyCheck without(Set<String> paths) {
-    Map<String, String> others = new TreeMap<>(broken);
+    Map<String, String> others = new TreeMap<>(errorsByPolicy);
     others.keySet().removeAll(paths);
-    return new PolicyCheck(others, complete);
+    return new PolicyCheck(others, isComplete);
   }
 
   private static void read(
-      DataApi api, String path, Map<String, String> broken, AtomicBoolean complete)
+      DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean complete)
       throws InterruptedException {
     try {
-      if (!api.tryToRead(path)) {
+      if (!api.canRead(path)) {
         complete.set(false);
       }
     } catch (VaultException failure) {
-      broken.put(path, failure.getMessage());
+      errorsByPolicy.put(path, failure.getMessage());
     }
   }
 }

@@ -20,8 +20,8 @@ import vaultsnapshot.vault.SystemApi;
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
  * mounts if they miss a change while they are down.
  */
-public record Standbys(VaultSession cluster, TargetCluster target, Polling polling) {
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+public record Standbys(VaultSession cluster, TargetCluster target, PollingClock polling) {
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a standby is given to catch up with a restore before it is reported. */
   private static final Duration CATCHING_UP = Duration.ofSeconds(20);
@@ -30,22 +30,22 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
    * A standby that needs the user's attention.
    *
    * @param node the node's ID and address
-   * @param answers true if the node responds, but is still paused or has stale data; false if it is
-   *     sealed or can't be reached
+   * @param responds true if the node responds, but is still paused or has stale data; false if it
+   *     is sealed or can't be reached
    */
-  public record Problem(String node, boolean answers) {}
+  public record StandbyProblem(String node, boolean responds) {}
 
   /**
    * A value to read from each standby. The standby has caught up when the response at {@code path}
    * has {@code id} in {@code field}.
    */
-  public record Expected(String namespace, String path, String field, String id) {
+  public record ExpectedValue(String namespace, String path, String field, String id) {
     /**
      * Returns the expectation that a standby shows the mount with its UUID. The path alone proves
      * nothing, because a stale standby can have a different mount at the same path.
      */
-    public static Expected of(NamespacedMount mount) {
-      return new Expected(
+    public static ExpectedValue of(NamespacedMount mount) {
+      return new ExpectedValue(
           mount.namespace(),
           "sys/internal/ui/mounts/" + mount.entry().path(),
           "uuid",
@@ -54,7 +54,7 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
   }
 
   /** Returns the standbys that are unreachable or sealed. */
-  public List<Problem> findSilent() throws IOException, InterruptedException {
+  public List<StandbyProblem> findUnavailable() throws IOException, InterruptedException {
     return check(List.of());
   }
 
@@ -62,8 +62,9 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
    * Returns the standbys that are unreachable, sealed or still paused, or don't return the expected
    * values.
    */
-  public List<Problem> check(List<Expected> expected) throws IOException, InterruptedException {
-    List<Problem> problems = new ArrayList<>();
+  public List<StandbyProblem> check(List<ExpectedValue> expected)
+      throws IOException, InterruptedException {
+    List<StandbyProblem> problems = new ArrayList<>();
     for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {
       URI address = standby.getValue();
       // A standby can't be checked if it shares its address with another node. That happens if the
@@ -71,11 +72,12 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
       boolean ownAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (ownAddress ? " (" + address + ")" : "");
       DataApi api =
-          DataApi.of(cluster.at(cluster.node().withAddress(address)), "").within(ANSWER_LIMIT);
+          DataApi.of(cluster.withActiveNode(cluster.node().withAddress(address)), "")
+              .withTimeout(RESPONSE_TIMEOUT);
       if (!ownAddress || !isUnsealed(address)) {
-        problems.add(new Problem(name, false));
-      } else if (!polling.until(CATCHING_UP, () -> serves(api, expected))) {
-        problems.add(new Problem(name, true));
+        problems.add(new StandbyProblem(name, false));
+      } else if (!polling.pollUntil(CATCHING_UP, () -> serves(api, expected))) {
+        problems.add(new StandbyProblem(name, true));
       }
     }
     return problems;
@@ -84,21 +86,23 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
   private boolean isUnsealed(URI node) throws InterruptedException {
     try {
       return cluster.vault().isTrusted(node)
-          && !SystemApi.of(cluster.within(ANSWER_LIMIT).vault()).sealStatus(node).sealed();
+          && !SystemApi.of(cluster.withTimeout(RESPONSE_TIMEOUT).vault())
+              .readSealStatus(node)
+              .sealed();
     } catch (VaultException silent) {
       return false;
     }
   }
 
-  private static boolean serves(DataApi api, List<Expected> all)
+  private static boolean serves(DataApi api, List<ExpectedValue> all)
       throws VaultException, InterruptedException {
-    for (Expected expected : all) {
+    for (ExpectedValue expected : all) {
       // Send each read twice to detect a standby that is still paused, because a pause lets one
       // request from each client address pass.
       for (int i = 0; i < 2; i++) {
-        Optional<JsonObject> answer = api.in(expected.namespace()).read(expected.path());
-        if (answer.isEmpty()
-            || !Json.text(answer.get(), expected.field())
+        Optional<JsonObject> response = api.inNamespace(expected.namespace()).read(expected.path());
+        if (response.isEmpty()
+            || !Json.text(response.get(), expected.field())
                 .orElse(expected.id())
                 .equals(expected.id())) {
           return false;

@@ -30,10 +30,10 @@ public final class WriteCounters implements AutoCloseable {
    * The counts that the test writes in {@code probe()} must produce. There are two deletes, because
    * a marker from an earlier run is deleted first.
    */
-  private static final Map<String, Long> PROBE =
+  private static final Map<String, Long> TEST_WRITE_COUNTS =
       Map.of(MARK_CREATED, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * How long to wait for {@code sys/metrics} to show a new interval. It is three intervals, because
@@ -52,13 +52,13 @@ public final class WriteCounters implements AutoCloseable {
   private static final Duration NEAR_THE_END = Duration.ofMillis(1_500);
 
   private final VaultSession cluster;
-  private final Polling serverTime;
+  private final PollingClock serverTime;
   private final NavigableMap<Instant, MetricsInterval> intervals = new ConcurrentSkipListMap<>();
   private final Thread reader = Thread.ofVirtual().unstarted(this::readUntilClosed);
-  private volatile Instant first = Instant.MAX;
+  private volatile Instant countingSince = Instant.MAX;
 
   /** Why the counters can't be used to detect writes. */
-  public enum Problem {
+  public enum UnusableReason {
     /** The token may not read {@code sys/metrics}, or the listener doesn't serve it. */
     UNREADABLE,
     /**
@@ -77,9 +77,9 @@ public final class WriteCounters implements AutoCloseable {
    * Raft index instead.
    */
   public static final class UnusableException extends Exception {
-    private final Problem problem;
+    private final UnusableReason problem;
 
-    private UnusableException(Problem problem) {
+    private UnusableException(UnusableReason problem) {
       this.problem = problem;
     }
   }
@@ -89,7 +89,7 @@ public final class WriteCounters implements AutoCloseable {
    *
    * @param serverTime the active node's clock, as measured by {@link ServerClock}
    */
-  public WriteCounters(VaultSession cluster, Polling serverTime) {
+  public WriteCounters(VaultSession cluster, PollingClock serverTime) {
     this.cluster = cluster;
     this.serverTime = serverTime;
   }
@@ -98,15 +98,15 @@ public final class WriteCounters implements AutoCloseable {
    * Returns why the counters can't be used to detect writes, or empty if they can. This can take as
    * long as one metrics interval.
    */
-  public static Optional<Problem> check(VaultSession cluster, Polling serverTime)
-      throws InterruptedException {
+  public static Optional<UnusableReason> findUnusableReason(
+      VaultSession cluster, PollingClock serverTime) throws InterruptedException {
     try (WriteCounters counters = new WriteCounters(cluster, serverTime)) {
-      counters.first = counters.read().start();
+      counters.countingSince = counters.read().start();
       counters.probe();
       // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
       // one of the cluster's own rate limit quotas.
       counters.awaitEndOfInterval(SLOW_STEP);
-      withoutOwn(counters.sum(), PROBE);
+      verifyAndSubtractOwn(counters.sum(), TEST_WRITE_COUNTS);
       return Optional.empty();
     } catch (UnusableException unusable) {
       return Optional.of(unusable.problem);
@@ -116,7 +116,7 @@ public final class WriteCounters implements AutoCloseable {
   /** Waits for a new metrics interval to begin, and counts requests from then on. */
   public void start() throws UnusableException, InterruptedException {
     awaitEndOfInterval();
-    first = intervals.lastKey().plus(MetricsInterval.LENGTH);
+    countingSince = intervals.lastKey().plus(MetricsInterval.LENGTH);
     probe();
     // Poll in the background: the node reports only its last interval, and taking a snapshot can
     // last minutes.
@@ -132,7 +132,7 @@ public final class WriteCounters implements AutoCloseable {
     return awaitEndOfInterval(FAST_STEP);
   }
 
-  private Instant awaitEndOfInterval(Duration nearTheEnd)
+  private Instant awaitEndOfInterval(Duration stepNearEnd)
       throws UnusableException, InterruptedException {
     Instant counted = serverTime.clock().instant();
     Instant limit = counted.plus(CHANGE_LIMIT);
@@ -142,14 +142,14 @@ public final class WriteCounters implements AutoCloseable {
       boolean isNear =
           left.compareTo(NEAR_THE_END) < 0
               || MetricsInterval.LENGTH.minus(left).compareTo(NEAR_THE_END) < 0;
-      serverTime.sleeper().sleep(isNear ? nearTheEnd : SLOW_STEP);
+      serverTime.sleeper().sleep(isNear ? stepNearEnd : SLOW_STEP);
       Instant asked = serverTime.clock().instant();
       if (read().start().isAfter(shown)) {
         return counted;
       }
       counted = asked;
     }
-    throw new UnusableException(Problem.INCOMPLETE);
+    throw new UnusableException(UnusableReason.INCOMPLETE);
   }
 
   /**
@@ -157,18 +157,18 @@ public final class WriteCounters implements AutoCloseable {
    * without this command's own writes. Those are the test writes, and the one cubbyhole marker that
    * the restore has created since.
    */
-  public Map<String, Long> ofOthers() throws UnusableException {
-    Map<String, Long> own = new TreeMap<>(PROBE);
+  public Map<String, Long> readCountsOfOtherClients() throws UnusableException {
+    Map<String, Long> own = new TreeMap<>(TEST_WRITE_COUNTS);
     own.merge(MARK_CREATED, 1L, Long::sum);
-    return withoutOwn(sum(), own);
+    return verifyAndSubtractOwn(sum(), own);
   }
 
   private Map<String, Long> sum() throws UnusableException {
     Map<String, Long> sum = new TreeMap<>();
-    Instant expected = first;
-    for (MetricsInterval interval : intervals.tailMap(first).values()) {
+    Instant expected = countingSince;
+    for (MetricsInterval interval : intervals.tailMap(countingSince).values()) {
       if (!interval.start().equals(expected)) {
-        throw new UnusableException(Problem.INCOMPLETE);
+        throw new UnusableException(UnusableReason.INCOMPLETE);
       }
       interval.counts().forEach((name, count) -> sum.merge(name, count, Long::sum));
       expected = expected.plus(MetricsInterval.LENGTH);
@@ -176,44 +176,44 @@ public final class WriteCounters implements AutoCloseable {
     return sum;
   }
 
-  private static Map<String, Long> withoutOwn(Map<String, Long> all, Map<String, Long> own)
-      throws UnusableException {
+  private static Map<String, Long> verifyAndSubtractOwn(
+      Map<String, Long> all, Map<String, Long> own) throws UnusableException {
     Map<String, Long> others = new TreeMap<>(all);
     own.forEach((name, count) -> others.merge(name, -count, Long::sum));
     boolean showsLookup =
         all.containsKey("token.lookup")
             && all.keySet().stream().anyMatch(name -> name.startsWith("expire.fetch-lease-times"));
     if (!showsLookup || others.values().stream().anyMatch(count -> count < 0)) {
-      throw new UnusableException(Problem.INCOMPLETE);
+      throw new UnusableException(UnusableReason.INCOMPLETE);
     }
     others.values().removeIf(count -> count == 0);
     return others;
   }
 
   private void probe() throws UnusableException, InterruptedException {
-    DataApi api = DataApi.of(cluster, "").within(ANSWER_LIMIT);
+    DataApi api = DataApi.of(cluster, "").withTimeout(RESPONSE_TIMEOUT);
     try {
-      new StatusApi(cluster.within(ANSWER_LIMIT)).read(VaultOperation.LOOK_UP_TOKEN);
-      api.delete(ClientPause.MARK);
-      api.write(ClientPause.MARK, Json.of("probe", 1));
-      api.write(ClientPause.MARK, Json.of("probe", 2));
-      api.delete(ClientPause.MARK);
+      new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT)).read(VaultOperation.LOOK_UP_TOKEN);
+      api.delete(ClientPause.MARKER_PATH);
+      api.write(ClientPause.MARKER_PATH, Json.of("probe", 1));
+      api.write(ClientPause.MARKER_PATH, Json.of("probe", 2));
+      api.delete(ClientPause.MARKER_PATH);
     } catch (VaultException refused) {
-      throw new UnusableException(Problem.NO_PROBE);
+      throw new UnusableException(UnusableReason.NO_PROBE);
     }
   }
 
   private MetricsInterval read() throws UnusableException, InterruptedException {
     try {
       MetricsInterval interval =
-          new StatusApi(cluster.within(ANSWER_LIMIT))
-              .metrics()
+          new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT))
+              .readMetrics()
               .flatMap(MetricsInterval::parse)
-              .orElseThrow(() -> new UnusableException(Problem.UNREADABLE));
+              .orElseThrow(() -> new UnusableException(UnusableReason.UNREADABLE));
       intervals.put(interval.start(), interval);
       return interval;
     } catch (VaultException failure) {
-      throw new UnusableException(Problem.UNREADABLE);
+      throw new UnusableException(UnusableReason.UNREADABLE);
     }
   }
 

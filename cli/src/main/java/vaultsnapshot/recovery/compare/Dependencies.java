@@ -14,7 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
 /**
  * Finds the items that an item refers to by name and doesn't work without, such as the connection
@@ -39,9 +39,9 @@ public final class Dependencies {
    */
   static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     boolean canBeNeeded =
-        mount.entry().rootType().matches("identity|database|system")
-            && NEEDED.matcher(item.source().name()).matches();
-    return canBeNeeded ? Optional.of(id(mount, item.source().itemName())) : Optional.empty();
+        mount.entry().typeWithoutNsPrefix().matches("identity|database|system")
+            && NEEDED.matcher(item.parsedKey().relativeKey()).matches();
+    return canBeNeeded ? Optional.of(id(mount, item.parsedKey().itemName())) : Optional.empty();
   }
 
   /**
@@ -49,17 +49,17 @@ public final class Dependencies {
    * identified by its path, and any other mount by its UUID, because it can be moved.
    */
   private static String id(NamespacedMount mount, String name) {
-    return (mount.entry().isPermanent() ? mount.pathText() : mount.uuid() + "/") + name;
+    return (mount.entry().existsInEveryNamespace() ? mount.pathText() : mount.uuid() + "/") + name;
   }
 
   /** Returns the dependency IDs of the items that the given item doesn't work without. */
   public static Set<String> of(ItemPart item, NamespacedMount mount) {
     JsonObject fields = item.fields();
-    if (item.type().isKey()) {
+    if (item.type().holdsKeyMaterial()) {
       return ofKey(mount, fields);
     }
     List<String> names = new ArrayList<>();
-    switch (mount.entry().rootType()) {
+    switch (mount.entry().typeWithoutNsPrefix()) {
       case "identity" -> {
         Json.text(fields, "key").ifPresent(name -> names.add("oidc/key/" + name));
         Json.texts(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
@@ -68,8 +68,8 @@ public final class Dependencies {
       case "database" ->
           Json.text(fields, "db_name").ifPresent(name -> names.add("config/" + name));
       case "system" -> {
-        if (item.source().name().startsWith("external-keys/keys/")) {
-          names.add(item.source().itemName().replaceFirst("/keys/[^/]+$", ""));
+        if (item.parsedKey().relativeKey().startsWith("external-keys/keys/")) {
+          names.add(item.parsedKey().itemName().replaceFirst("/keys/[^/]+$", ""));
         }
       }
       default -> {}
@@ -96,10 +96,11 @@ public final class Dependencies {
    * Returns the Vault paths of the external keys that OpenBao deletes together with an item. This
    * is empty unless the item is an external KMS config.
    */
-  public static Set<String> deletedWith(RecordName item, OpenSnapshot snapshot) throws IOException {
+  public static Set<String> deletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
+      throws IOException {
     Set<String> keys = new HashSet<>();
-    if (item.key().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS + ".+")) {
-      String prefix = item.key().replaceFirst("/configs/", "/keys/") + "/";
+    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS + ".+")) {
+      String prefix = item.storageKey().replaceFirst("/configs/", "/keys/") + "/";
       snapshot.scan(
           List.of(prefix),
           (key, _) -> keys.add(item.path() + "/keys/" + key.substring(prefix.length())));

@@ -13,9 +13,9 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.WriteTimes;
@@ -26,29 +26,29 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Contains no secrets.
  *
  * @param state whether the item is missing, differs, or needs no write
- * @param seen a hash of the item's values in the running cluster, so that a change after planning
- *     is noticed
+ * @param liveValuesHash a hash of the item's values in the running cluster, so that a change after
+ *     planning is noticed
  * @param remarks the side effects of the write; for {@link State#FINAL}, the reasons why the item
  *     isn't written
- * @param lost the parts of the item that aren't recovered, either on purpose or because this
+ * @param omissions the parts of the item that aren't recovered, either on purpose or because this
  *     cluster has no equivalent
  * @param problems the parts that won't be recovered or won't work afterwards, and that make the
  *     command fail
  * @param writtenPaths the current paths of the items that the write changes, its own first. Empty
  *     if that is only the path in the plan
- * @param comparedWithCurrent see {@link PlannedChange#comparedWithCurrent}
+ * @param diffFromReplacedItem see {@link PlannedChange#diffFromReplacedItem}
  */
 public record Difference(
     State state,
-    long seen,
+    long liveValuesHash,
     List<FieldDiff> fields,
     List<Note> remarks,
-    List<Note> lost,
+    List<Note> omissions,
     List<Note> problems,
     Set<Mark> marks,
     Optional<FormerVersion> formerVersion,
     List<FullPath> writtenPaths,
-    Optional<List<FieldDiff>> comparedWithCurrent) {
+    Optional<List<FieldDiff>> diffFromReplacedItem) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
@@ -123,10 +123,10 @@ public record Difference(
   }
 
   public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
-    return SAME.changing(whenDifferent, fields);
+    return SAME.withFields(whenDifferent, fields);
   }
 
-  public static Difference because(Note reason) {
+  public static Difference notWrittenBecause(Note reason) {
     return of(State.FINAL, List.of(reason));
   }
 
@@ -136,23 +136,26 @@ public record Difference(
    * @param whenDifferent the new state if the item counted as the same so far, and there is a field
    *     to add
    */
-  public Difference changing(State whenDifferent, List<FieldDiff> more) {
+  public Difference withFields(State whenDifferent, List<FieldDiff> more) {
     return more.isEmpty()
         ? this
         : withComparison(
-            state == State.SAME ? whenDifferent : state, seen, join(fields, more), remarks);
+            state == State.SAME ? whenDifferent : state,
+            liveValuesHash,
+            join(fields, more),
+            remarks);
   }
 
-  public Difference losing(List<Note> parts) {
-    return withLossesAndProblems(join(lost, parts), problems);
+  public Difference withOmissions(List<Note> parts) {
+    return withLossesAndProblems(join(omissions, parts), problems);
   }
 
-  public Difference withoutLosses() {
+  public Difference withoutOmissions() {
     return withLossesAndProblems(List.of(), problems);
   }
 
-  public Difference failing(List<Note> reasons) {
-    return withLossesAndProblems(lost, join(problems, reasons));
+  public Difference withProblems(List<Note> reasons) {
+    return withLossesAndProblems(omissions, join(problems, reasons));
   }
 
   /**
@@ -162,104 +165,109 @@ public record Difference(
    * @param whenDifferent the new state if the item counted as the same so far, and there is a
    *     remark to add
    */
-  public Difference plus(State whenDifferent, List<Note> changes) {
+  public Difference withRemarks(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return withComparison(joined, seen, fields, join(remarks, changes));
+    return withComparison(joined, liveValuesHash, fields, join(remarks, changes));
   }
 
-  public Difference writing(List<FullPath> paths) {
+  public Difference withWrittenPaths(List<FullPath> paths) {
     return state == State.SAME
         ? this
         : new Difference(
             state,
-            seen,
+            liveValuesHash,
             fields,
             remarks,
-            lost,
+            omissions,
             problems,
             marks,
             formerVersion,
             join(writtenPaths, paths),
-            comparedWithCurrent);
+            diffFromReplacedItem);
   }
 
   /** Returns this difference with the KV version that stays readable after the write. */
-  public Difference superseding(Optional<FormerVersion> version) {
+  public Difference withFormerVersion(Optional<FormerVersion> version) {
     return new Difference(
         state,
-        seen,
+        liveValuesHash,
         fields,
         remarks,
-        lost,
+        omissions,
         problems,
         marks,
         version,
         writtenPaths,
-        comparedWithCurrent);
+        diffFromReplacedItem);
   }
 
   /** Returns this difference with the comparison to an entity or group that the write replaces. */
-  public Difference replacing(Optional<List<FieldDiff>> comparison) {
+  public Difference withDiffFromReplacedItem(Optional<List<FieldDiff>> comparison) {
     return new Difference(
         state,
-        seen,
+        liveValuesHash,
         fields,
         remarks,
-        lost,
+        omissions,
         problems,
         marks,
         formerVersion,
         writtenPaths,
-        comparison.or(() -> comparedWithCurrent));
+        comparison.or(() -> diffFromReplacedItem));
   }
 
-  public Difference marked(Mark mark) {
+  public Difference withMark(Mark mark) {
     Set<Mark> all = EnumSet.of(mark);
     all.addAll(marks);
     return new Difference(
         state,
-        seen,
+        liveValuesHash,
         fields,
         remarks,
-        lost,
+        omissions,
         problems,
         all,
         formerVersion,
         writtenPaths,
-        comparedWithCurrent);
+        diffFromReplacedItem);
   }
 
   /**
    * Returns this difference of an existing KV v2 secret, marked by what the write does to its
    * history.
    */
-  public Difference keepingHistory(boolean isKept) {
-    return state == State.SAME ? this : marked(isKept ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
+  public Difference withEffectOnHistory(boolean isKept) {
+    return state == State.SAME
+        ? this
+        : withMark(isKept ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
   }
 
   /**
    * Returns this difference, marked to say that the running cluster has a different item under the
    * same name. That also becomes the first remark, unless the state is {@code SAME}. In that case,
-   * the caller must report it in {@link #lost} instead.
+   * the caller must report it in {@link #omissions} instead.
    */
-  public Difference createdAgain() {
+  public Difference asRecreated() {
     if (state == State.SAME) {
-      return marked(Mark.CREATED_AGAIN);
+      return withMark(Mark.CREATED_AGAIN);
     }
-    return withComparison(state, seen, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
-        .marked(Mark.CREATED_AGAIN);
+    return withComparison(
+            state, liveValuesHash, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
+        .withMark(Mark.CREATED_AGAIN);
   }
 
   /**
    * Returns this difference with the item's values in the running cluster added to its hash, {@code
    * seen}. The hash reveals a later edit of the same fields, which the remarks alone wouldn't.
    */
-  public Difference seeing(Object... live) {
+  public Difference withLiveValuesHashed(Object... live) {
     if (state == State.SAME) {
       return this;
     }
     String text =
-        Stream.of(live).map(StateText::of).collect(Collectors.joining("", seen + " ", ""));
+        Stream.of(live)
+            .map(StateText::of)
+            .collect(Collectors.joining("", liveValuesHash + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
     return withComparison(state, ByteBuffer.wrap(hash).getLong(), fields, remarks);
   }
@@ -268,14 +276,14 @@ public record Difference(
    * Returns whether this newly computed difference equals the one in the plan, which shows that the
    * item hasn't changed since planning.
    */
-  public boolean isAsIn(Difference planned) {
+  public boolean matchesPlanned(Difference planned) {
     return state == planned.state
-        && seen == planned.seen
+        && liveValuesHash == planned.liveValuesHash
         && fields.equals(planned.fields)
         && remarks.equals(planned.remarks);
   }
 
-  public boolean has(Note.Code remark) {
+  public boolean hasRemark(Note.Code remark) {
     return remarks.stream().anyMatch(note -> note.is(remark));
   }
 
@@ -289,32 +297,34 @@ public record Difference(
         path,
         action(),
         fields,
-        comparedWithCurrent,
-        lost.isEmpty() ? remarks : join(remarks, lost),
-        has(SideEffect.UNRECOGNIZED_RECORD) ? Optional.of(AccessChange.PLAIN) : access,
+        diffFromReplacedItem,
+        omissions.isEmpty() ? remarks : join(remarks, omissions),
+        hasRemark(SideEffect.UNRECOGNIZED_RECORD)
+            ? Optional.of(AccessChange.WITHOUT_DETAILS)
+            : access,
         pause,
         marks.contains(Mark.REPLACES_HISTORY)
             || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
         formerVersion,
         writtenPaths.isEmpty() ? List.of(path) : writtenPaths,
         WriteTimes.UNKNOWN,
-        seen,
+        liveValuesHash,
         Optional.empty());
   }
 
   private PlannedChange.Action action() {
-    if (has(SideEffect.MOVES_MOUNT)) {
+    if (hasRemark(SideEffect.MOVES_MOUNT)) {
       return PlannedChange.Action.MOVE;
     }
     if (marks.contains(Mark.DELETES)) {
       return PlannedChange.Action.DELETE;
     }
-    if ((has(SideEffect.RECREATED) || has(SideEffect.RENAMES_KEY))
-        && lost.stream()
+    if ((hasRemark(SideEffect.RECREATED) || hasRemark(SideEffect.RENAMES_KEY))
+        && omissions.stream()
             .noneMatch(note ->
                 note.is(MergeSkipReason.KEPT_CREDENTIALS)
-                    || note.is(Omission.ID_OF_COPY)
-                    || note.is(Omission.ID_IN_OTHER_CLUSTER))) {
+                    || note.is(IntendedOmission.ID_OF_COPY)
+                    || note.is(IntendedOmission.ID_IN_OTHER_CLUSTER))) {
       return PlannedChange.Action.REPLACE;
     }
     return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;
@@ -327,18 +337,18 @@ public record Difference(
         seen,
         fields,
         remarks,
-        lost,
+        omissions,
         problems,
         marks,
         formerVersion,
         writtenPaths,
-        comparedWithCurrent);
+        diffFromReplacedItem);
   }
 
   private Difference withLossesAndProblems(List<Note> lost, List<Note> problems) {
     return new Difference(
         state,
-        seen,
+        liveValuesHash,
         fields,
         remarks,
         lost,
@@ -346,7 +356,7 @@ public record Difference(
         marks,
         formerVersion,
         writtenPaths,
-        comparedWithCurrent);
+        diffFromReplacedItem);
   }
 
   private static <T> List<T> join(List<T> first, List<T> second) {

@@ -44,12 +44,13 @@ public final class IdIndexes {
    * @param original the mount in the snapshot being recovered from
    * @param replaced the empty mounts in the running cluster that the recovered mount replaces
    */
-  public ReferenceChange ofMount(NamespacedMount original, List<NamespacedMount> replaced)
+  public ReferenceChange changeOfWholeMount(
+      NamespacedMount original, List<NamespacedMount> replaced)
       throws IOException, InterruptedException {
     Set<String> removed = new HashSet<>();
     for (NamespacedMount mount : replaced) {
       removed.addAll(current().idsIn(mount));
     }
-    return ReferenceChange.NONE.withOwnIds(removed, old().idsIn(original));
+    return ReferenceChange.NONE.withItemIds(removed, old().idsIn(original));
   }
 }

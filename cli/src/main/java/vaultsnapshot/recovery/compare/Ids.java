@@ -7,7 +7,7 @@ import com.google.gson.JsonPrimitive;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
@@ -27,7 +27,7 @@ public final class Ids {
    * Returns the IDs in all strings of a JSON value, including those embedded in texts such as
    * policies and templates.
    */
-  public static Set<String> in(JsonElement value) {
+  public static Set<String> referencedBy(JsonElement value) {
     Set<String> ids = new HashSet<>();
     collect(value, ids);
     return ids;
@@ -37,8 +37,8 @@ public final class Ids {
    * Returns the IDs that a stored item's settings refer to. Its credentials and its own ID aren't
    * references, so they are skipped.
    */
-  public static Set<String> in(ItemPart item) {
-    Fields rules = item.type().fields();
+  public static Set<String> referencedBy(ItemPart item) {
+    FieldRules rules = item.type().fieldRules();
     Set<String> ids = new HashSet<>();
     for (String field : item.fields().keySet()) {
       if (!rules.credentials().contains(field) && !rules.ignored().contains(field)) {

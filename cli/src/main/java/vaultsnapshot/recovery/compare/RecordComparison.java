@@ -23,17 +23,17 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -52,8 +52,8 @@ public final class RecordComparison {
 
   private final Optional<StoredItem> old;
   private final Optional<StoredItem> now;
-  private final Map<String, byte[]> wanted = new TreeMap<>();
-  private final boolean hasOldCredentials;
+  private final Map<String, byte[]> recordsAfterWrite = new TreeMap<>();
+  private final boolean revertsCredentials;
   private Difference difference;
 
   /**
@@ -72,29 +72,29 @@ public final class RecordComparison {
     this.now = now;
     // Use the old credentials even without being asked if the item is missing, or if the current
     // item has another ID. The current credentials can't be kept under the old ID.
-    this.hasOldCredentials =
+    this.revertsCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
       difference =
-          replace(
+          overwriteDifference(
               FieldDiffs.between(
                   now.orElseThrow().fieldRules(), now.orElseThrow().fields(), Json.of()),
               List.of(SideEffect.RESETS_TO_DEFAULTS.note()));
     } else if (exists()) {
       difference = compare(old.get(), now.orElseThrow());
     } else {
-      wanted.putAll(old.get().records());
+      recordsAfterWrite.putAll(old.get().records());
       difference =
           old.get().isSettings()
-              ? replace(
+              ? overwriteDifference(
                   FieldDiffs.between(old.get().fieldRules(), Json.of(), old.get().fields()),
                   List.of(SideEffect.REPLACES_DEFAULTS.note()))
-              : missing(old.get());
+              : differenceOfMissingItem(old.get());
     }
   }
 
   private boolean exists() {
-    return now.flatMap(StoredItem::main).isPresent();
+    return now.flatMap(StoredItem::mainPart).isPresent();
   }
 
   public Difference difference() {
@@ -104,24 +104,24 @@ public final class RecordComparison {
     // Hash the current fields, but leave out credentials that the write keeps, so that rotating
     // them doesn't outdate the plan.
     StoredItem current = now.orElseThrow();
-    Fields rules = current.fieldRules();
+    FieldRules rules = current.fieldRules();
     Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
     replaced
         .keySet()
         .removeIf(field ->
             rules.credentials().contains(field)
-                ? !hasOldCredentials
+                ? !revertsCredentials
                 : rules.ignored().contains(field));
-    return difference.seeing(current.id(), replaced);
+    return difference.withLiveValuesHashed(current.id(), replaced);
   }
 
   /** Returns the path of the item that the running cluster has, which may have been renamed. */
   public Optional<String> currentPath() {
-    return now.flatMap(StoredItem::main).map(ItemPart::path);
+    return now.flatMap(StoredItem::mainPart).map(ItemPart::path);
   }
 
-  public boolean hasOldCredentials() {
-    return hasOldCredentials;
+  public boolean revertsCredentials() {
+    return revertsCredentials;
   }
 
   /**
@@ -137,26 +137,26 @@ public final class RecordComparison {
     for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
       String key = record.getKey();
       byte[] content = record.getValue();
-      if (key.equals(current.source().key()) && current.json().has("name")) {
+      if (key.equals(current.parsedKey().storageKey()) && current.json().has("name")) {
         // Change the name inside the record too. Vault saves a transit key under that name, so the
         // renamed key would otherwise overwrite the recovered one.
         JsonObject json = current.json();
         json.addProperty("name", name);
         content = bytes(json);
       }
-      boolean hasNameInKey = !current.source().type().form().isStoredById();
-      wanted.put(
+      boolean hasNameInKey = !current.parsedKey().type().form().isStoredById();
+      recordsAfterWrite.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
     Difference renaming =
-        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)));
+        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
     // Add the remark that the key was created again only if it was. A key that was only rotated is
     // renamed too, if its old versions are requested.
     difference =
-        difference.has(SideEffect.RECREATED)
-            ? renaming.createdAgain()
-            : renaming.marked(Difference.Mark.CREATED_AGAIN);
+        difference.hasRemark(SideEffect.RECREATED)
+            ? renaming.asRecreated()
+            : renaming.withMark(Difference.Mark.CREATED_AGAIN);
   }
 
   /**
@@ -165,17 +165,17 @@ public final class RecordComparison {
    */
   public List<RecordChange> changes(String path, String mountId) {
     Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
-    Set<String> keys = new TreeSet<>(wanted.keySet());
+    Set<String> keys = new TreeSet<>(recordsAfterWrite.keySet());
     keys.addAll(own.keySet());
     return keys.stream()
-        .filter(key -> !exists() || !Arrays.equals(own.get(key), wanted.get(key)))
+        .filter(key -> !exists() || !Arrays.equals(own.get(key), recordsAfterWrite.get(key)))
         .map(key ->
             new RecordChange(
                 path,
                 mountId,
                 key,
                 Optional.ofNullable(own.get(key)),
-                Optional.ofNullable(wanted.get(key))))
+                Optional.ofNullable(recordsAfterWrite.get(key))))
         .toList();
   }
 
@@ -184,22 +184,23 @@ public final class RecordComparison {
    * that it gains or loses.
    */
   public ReferenceChange references(NamespacedMount mount) {
-    Optional<ItemPart> before = now.flatMap(StoredItem::main);
-    Optional<ItemPart> after = old.flatMap(StoredItem::main);
+    Optional<ItemPart> before = now.flatMap(StoredItem::mainPart);
+    Optional<ItemPart> after = old.flatMap(StoredItem::mainPart);
     Set<String> idsBefore = ownIds(before, mount);
-    Set<String> idsAfter = new HashSet<>(hasOldCredentials ? ownIds(after, mount) : idsBefore);
+    Set<String> idsAfter = new HashSet<>(revertsCredentials ? ownIds(after, mount) : idsBefore);
     boolean keepsCurrent =
         before.isPresent()
             && before.get().type().form().isStoredById()
-            && wanted.containsKey(before.get().source().key());
+            && recordsAfterWrite.containsKey(before.get().parsedKey().storageKey());
     if (keepsCurrent) {
       idsAfter.addAll(idsBefore);
     }
     return ReferenceChange.between(
-            before.map(Ids::in).orElse(Set.of()), after.map(Ids::in).orElse(Set.of()))
-        .withOwnIds(idsBefore, idsAfter)
-        .needing(after.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
-        .replacing(before.map(part -> Set.of(part.id())).orElse(Set.of()));
+            before.map(Ids::referencedBy).orElse(Set.of()),
+            after.map(Ids::referencedBy).orElse(Set.of()))
+        .withItemIds(idsBefore, idsAfter)
+        .withDependencies(after.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
+        .withReplacedItems(before.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 
   private static Set<String> ownIds(Optional<ItemPart> item, NamespacedMount mount) {
@@ -212,21 +213,21 @@ public final class RecordComparison {
    *
    * @param current the running cluster's records at this item's storage keys
    */
-  public boolean takesFromOthers(Map<String, byte[]> current) {
+  public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
     Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
-    return wanted.keySet().stream()
+    return recordsAfterWrite.keySet().stream()
         .filter(key -> current.containsKey(key) && !own.contains(key))
-        .anyMatch(key -> !Arrays.equals(current.get(key), wanted.get(key)));
+        .anyMatch(key -> !Arrays.equals(current.get(key), recordsAfterWrite.get(key)));
   }
 
   /**
    * Returns the username or AppRole role ID that the item has after the write, by which Vault
    * tracks user lockouts. Returns empty if the item is neither a user nor an AppRole role.
    */
-  public Optional<Secret> login(Mount mount) {
-    StoredItem item = hasOldCredentials && old.isPresent() ? old.get() : now.orElseThrow();
-    String name = item.source().name();
-    if (item.source().type().form() == RecordType.Form.APP_ROLE) {
+  public Optional<Secret> lockoutName(Mount mount) {
+    StoredItem item = revertsCredentials && old.isPresent() ? old.get() : now.orElseThrow();
+    String name = item.parsedKey().relativeKey();
+    if (item.parsedKey().type().form() == RecordType.Form.APP_ROLE) {
       return Json.text(item.fields(), "role_id").map(Secret::new);
     }
     return mount.isAuthMethod() && name.startsWith("user/")
@@ -235,68 +236,70 @@ public final class RecordComparison {
   }
 
   private Difference compare(StoredItem then, StoredItem current) throws IOException {
-    ItemPart currentPart = current.main().orElseThrow();
-    ItemComparison comparison = ItemComparison.backward(then.main().orElseThrow(), currentPart);
+    ItemPart currentPart = current.mainPart().orElseThrow();
+    ItemComparison comparison = ItemComparison.backward(then.mainPart().orElseThrow(), currentPart);
     List<String> credentials = new ArrayList<>(then.credentialsLostIn(current));
-    if (credentials.isEmpty() && hasOldCredentials && isRotated(then, current)) {
+    if (credentials.isEmpty() && revertsCredentials && isRotated(then, current)) {
       credentials.add("key material");
     }
-    List<String> bound = hasOldCredentials ? List.of() : boundToCurrentPassword(then, current);
-    List<String> boundNames = bound.stream().map(Fields::apiName).toList();
+    List<String> bound = revertsCredentials ? List.of() : boundToCurrentPassword(then, current);
+    List<String> boundNames = bound.stream().map(FieldRules::planName).toList();
     Set<String> settingNames =
-        comparison.settings().stream()
+        comparison.nonCredentialChanges().stream()
             .map(FieldChange::name)
             .filter(name -> !boundNames.contains(name))
             .collect(Collectors.toSet());
     List<FieldDiff> fields =
-        FieldDiffs.between(currentPart.type().fields(), current.fields(), then.fields()).stream()
+        FieldDiffs.between(currentPart.type().fieldRules(), current.fields(), then.fields())
+            .stream()
             .filter(field -> settingNames.contains(field.name()))
             .toList();
     List<Note> changes = new ArrayList<>();
-    if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), currentPart)) {
+    if (revertsCredentials
+        && ItemComparison.isTransitKeyRolledBack(then.mainPart().orElseThrow(), currentPart)) {
       takeOldRecords(then, current);
       changes.add(SideEffect.ADDS_KEY_VERSIONS.note());
-      return replace(fields, changes).marked(Difference.Mark.CREATED_AGAIN);
+      return overwriteDifference(fields, changes).withMark(Difference.Mark.CREATED_AGAIN);
     }
     Difference result;
-    if (hasOldCredentials || currentPart.type().fields().credentials().isEmpty()) {
+    if (revertsCredentials || currentPart.type().fieldRules().credentials().isEmpty()) {
       takeOldRecords(then, current);
       changes.addAll(describeOldCredentials(then, current, credentials));
       if (!then.id().equals(current.id())) {
         changes.add(SideEffect.ORIGINAL_ID.note());
       }
-      if (hasOldCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
+      if (revertsCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
         changes.add(SideEffect.ROTATES_PASSWORD.note());
       }
-      result = replace(fields, changes);
+      result = overwriteDifference(fields, changes);
     } else {
       JsonObject settings = withCurrentCredentials(then, current, bound);
       List<String> erased =
-          currentPart.type().fields().erasedPasswords(then.fields(), current.fields()).stream()
-              .map(Fields::apiName)
+          currentPart.type().fieldRules().erasedPasswords(then.fields(), current.fields()).stream()
+              .map(FieldRules::planName)
               .toList();
       if (!erased.isEmpty()) {
-        changes.add(SideEffect.REFILLS_CREDENTIALS.listing(erased));
+        changes.add(SideEffect.REFILLS_CREDENTIALS.noteWithValues(erased));
         credentials.removeAll(erased);
       }
       List<Note> problems =
-          current.source().isTransitKey()
+          current.parsedKey().isTransitKey()
               ? TransitRecords.fitVersions(settings, current)
               : List.of();
-      wanted.putAll(current.records());
-      wanted.put(then.source().key(), bytes(settings));
-      result = replace(fields, changes).failing(problems);
+      recordsAfterWrite.putAll(current.records());
+      recordsAfterWrite.put(then.parsedKey().storageKey(), bytes(settings));
+      result = overwriteDifference(fields, changes).withProblems(problems);
       if (!bound.isEmpty()) {
-        result = result.failing(List.of(Problem.ACCOUNT_KEPT.listing(boundNames)));
+        result = result.withProblems(List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(boundNames)));
       }
       // If nothing is written, no remark says that the item was created again. So list that among
       // the things that aren't recovered.
-      if (result.state() == State.SAME && comparison.isCreatedAgain() && !credentials.isEmpty()) {
-        result = result.losing(List.of(SideEffect.RECREATED.note()));
+      if (result.state() == State.SAME && comparison.isRecreated() && !credentials.isEmpty()) {
+        result = result.withOmissions(List.of(SideEffect.RECREATED.note()));
       }
-      result = result.losing(MergeSkipReason.KEPT_CREDENTIALS.ifAny(credentials));
+      result = result.withOmissions(MergeSkipReason.KEPT_CREDENTIALS.noteIfAny(credentials));
     }
-    return comparison.isCreatedAgain() ? result.createdAgain() : result;
+    return comparison.isRecreated() ? result.asRecreated() : result;
   }
 
   /**
@@ -304,12 +307,16 @@ public final class RecordComparison {
    * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
    */
   private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
-    Fields rules = then.fieldRules();
+    FieldRules rules = then.fieldRules();
     return rules.accounts().stream()
         .filter(account ->
-            !rules.differing(account.password(), then.fields(), current.fields()).isEmpty())
-        .flatMap(
-            account -> rules.differing(account.others(), then.fields(), current.fields()).stream())
+            !rules
+                .differingFields(account.passwordFields(), then.fields(), current.fields())
+                .isEmpty())
+        .flatMap(account ->
+            rules
+                .differingFields(account.fieldsBoundToPassword(), then.fields(), current.fields())
+                .stream())
         .distinct()
         .toList();
   }
@@ -319,7 +326,7 @@ public final class RecordComparison {
    * old and current state. {@code diff} ignores those credentials.
    */
   private static boolean isRotated(StoredItem then, StoredItem current) {
-    Fields rules = then.fieldRules();
+    FieldRules rules = then.fieldRules();
     return rules.credentials().stream()
         .filter(rules.ignored()::contains)
         .anyMatch(field -> !Objects.equals(then.fields().get(field), current.fields().get(field)));
@@ -330,20 +337,22 @@ public final class RecordComparison {
    * belong to the item, such as secret IDs issued since the snapshot.
    */
   private void takeOldRecords(StoredItem then, StoredItem current) {
-    wanted.putAll(then.records());
+    recordsAfterWrite.putAll(then.records());
     // Don't bring back secret IDs that may have expired or been used up.
-    wanted.keySet().removeAll(then.spentUntil(current));
+    recordsAfterWrite.keySet().removeAll(then.secretIdKeysPossiblySpentBy(current));
     Set<String> kept = new HashSet<>();
-    if (then.secretIdFolder().equals(current.secretIdFolder())) {
+    if (then.secretIdPrefix().equals(current.secretIdPrefix())) {
       kept.addAll(current.secretIdKeys(_ -> true));
     }
-    if (!hasOldCredentials) {
-      wanted.keySet().removeAll(then.ownedKeys());
+    if (!revertsCredentials) {
+      recordsAfterWrite.keySet().removeAll(then.extraStorageKeys());
     }
     if (then.id().equals(current.id())) {
-      current.ownedKeys().stream().filter(key -> !wanted.containsKey(key)).forEach(kept::add);
+      current.extraStorageKeys().stream()
+          .filter(key -> !recordsAfterWrite.containsKey(key))
+          .forEach(kept::add);
     }
-    kept.forEach(key -> wanted.put(key, current.records().get(key)));
+    kept.forEach(key -> recordsAfterWrite.put(key, current.records().get(key)));
   }
 
   private static List<Note> describeOldCredentials(
@@ -353,12 +362,12 @@ public final class RecordComparison {
       remarks.add(
           holdsKey(current)
               ? SideEffect.DESTROYS_KEY.note()
-              : SideEffect.REPLACES_CREDENTIALS.listing(credentials));
-      if (isOverdueOidcKey(then, current.main().orElseThrow().takenAt())) {
+              : SideEffect.REPLACES_CREDENTIALS.noteWithValues(credentials));
+      if (isOverdueOidcKey(then, current.mainPart().orElseThrow().takenAt())) {
         remarks.add(SideEffect.OVERDUE_KEY.note());
       }
     }
-    if (!then.secretIdFolder().equals(current.secretIdFolder()) && current.secretIdCount() > 0) {
+    if (!then.secretIdPrefix().equals(current.secretIdPrefix()) && current.secretIdCount() > 0) {
       remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(current.secretIdCount()));
     }
     return remarks;
@@ -373,12 +382,13 @@ public final class RecordComparison {
    */
   private static JsonObject withCurrentCredentials(
       StoredItem then, StoredItem current, List<String> bound) {
-    Fields rules = then.fieldRules();
+    FieldRules rules = then.fieldRules();
     JsonObject fields = then.fields().deepCopy();
     for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
-      Fields.copy(kept, current.fields().deepCopy(), fields);
+      FieldRules.copyFields(kept, current.fields().deepCopy(), fields);
     }
-    Fields.copy(rules.erasedPasswords(then.fields(), current.fields()), then.fields(), fields);
+    FieldRules.copyFields(
+        rules.erasedPasswords(then.fields(), current.fields()), then.fields(), fields);
     return rules.unflatten(fields);
   }
 
@@ -387,11 +397,11 @@ public final class RecordComparison {
   }
 
   private static boolean isStaticRole(StoredItem item) {
-    return item.source().name().startsWith("static-role/");
+    return item.parsedKey().relativeKey().startsWith("static-role/");
   }
 
   private static boolean isOverdueOidcKey(StoredItem item, Instant now) {
-    return item.source().type().form() == RecordType.Form.OIDC_KEY
+    return item.parsedKey().type().form() == RecordType.Form.OIDC_KEY
         && Json.text(item.fields(), "next_rotation")
             .map(Instant::parse)
             .filter(now::isAfter)
@@ -399,22 +409,22 @@ public final class RecordComparison {
   }
 
   private static boolean holdsKey(StoredItem item) {
-    RecordType type = item.source().type();
-    return type.isKey()
+    RecordType type = item.parsedKey().type();
+    return type.holdsKeyMaterial()
         || type.form() == RecordType.Form.OIDC_KEY
-        || item.source().name().equals("config/ca_private_key");
+        || item.parsedKey().relativeKey().equals("config/ca_private_key");
   }
 
-  private static Difference replace(List<FieldDiff> fields, List<Note> changes) {
-    return Difference.ofFields(State.LOSES_VALUE, fields).plus(State.LOSES_VALUE, changes);
+  private static Difference overwriteDifference(List<FieldDiff> fields, List<Note> changes) {
+    return Difference.ofFields(State.LOSES_VALUE, fields).withRemarks(State.LOSES_VALUE, changes);
   }
 
   /**
    * Returns the difference for an item that was deleted from the running cluster. It has remarks on
    * the item's credentials, which may have changed between the snapshot and the deletion.
    */
-  private static Difference missing(StoredItem item) {
-    RecordType type = item.source().type();
+  private static Difference differenceOfMissingItem(StoredItem item) {
+    RecordType type = item.parsedKey().type();
     List<Note> remarks = new ArrayList<>();
     if (type.form() == RecordType.Form.UNKNOWN) {
       remarks.add(SideEffect.UNRECOGNIZED_RECORD.note());
@@ -422,16 +432,16 @@ public final class RecordComparison {
       remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
     } else if (isStaticRole(item)) {
       remarks.add(SideEffect.ROTATES_PASSWORD.note());
-    } else if (!type.fields().credentials().isEmpty()
+    } else if (!type.fieldRules().credentials().isEmpty()
         && type.form() != RecordType.Form.APP_ROLE
-        && !type.isKey()) {
+        && !type.holdsKeyMaterial()) {
       remarks.add(SideEffect.WITH_CREDENTIALS.note());
     }
     Difference missing =
         Difference.of(State.MISSING, remarks)
-            .changing(State.MISSING, FieldDiffs.ofCreated(type.fields(), item.fields()));
-    return item.source().isTransitKey()
-        ? missing.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()))
+            .withFields(State.MISSING, FieldDiffs.ofCreated(type.fieldRules(), item.fields()));
+    return item.parsedKey().isTransitKey()
+        ? missing.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()))
         : missing;
   }
 }

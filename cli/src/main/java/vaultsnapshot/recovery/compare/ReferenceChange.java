@@ -55,16 +55,16 @@ public final class ReferenceChange {
    * Returns this change with the IDs that the write creates and removes, given the item's own IDs
    * before and after the write.
    */
-  public ReferenceChange withOwnIds(Set<String> now, Set<String> afterwards) {
+  public ReferenceChange withItemIds(Set<String> now, Set<String> afterwards) {
     return new ReferenceChange(
         gained, dropped, minus(afterwards, now), minus(now, afterwards), replacedItems, needed);
   }
 
-  public ReferenceChange replacing(Set<String> items) {
+  public ReferenceChange withReplacedItems(Set<String> items) {
     return new ReferenceChange(gained, dropped, created, removed, items, needed);
   }
 
-  public ReferenceChange needing(Set<String> dependencies) {
+  public ReferenceChange withDependencies(Set<String> dependencies) {
     Set<String> all = new HashSet<>(needed);
     all.addAll(dependencies);
     return new ReferenceChange(gained, dropped, created, removed, replacedItems, all);
@@ -74,8 +74,8 @@ public final class ReferenceChange {
    * Returns only this change's dependencies. They must exist even if the item isn't written,
    * whereas its IDs and references then stay as they are.
    */
-  public ReferenceChange withoutWrite() {
-    return NONE.needing(needed);
+  public ReferenceChange dependenciesOnly() {
+    return NONE.withDependencies(needed);
   }
 
   public boolean isEmpty() {

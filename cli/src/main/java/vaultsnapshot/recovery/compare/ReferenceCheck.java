@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -34,7 +34,7 @@ public final class ReferenceCheck {
 
   private final Set<String> created = new HashSet<>();
   private final Set<String> removed = new HashSet<>();
-  private final Map<String, List<ReferenceChange>> byReplacedItem = new HashMap<>();
+  private final Map<String, List<ReferenceChange>> changesByPathOrItemId = new HashMap<>();
 
   private final Map<String, List<Note>> refusals = new TreeMap<>();
   private final Map<String, List<Note>> deadReferences = new TreeMap<>();
@@ -61,8 +61,8 @@ public final class ReferenceCheck {
       created.addAll(change.created);
       removed.addAll(change.removed);
       Stream.concat(Stream.of(path), change.replacedItems.stream())
-          .forEach(
-              item -> byReplacedItem.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
+          .forEach(item ->
+              changesByPathOrItemId.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
     });
   }
 
@@ -109,18 +109,18 @@ public final class ReferenceCheck {
       FullPath target = new FullPath(owner.get().path());
       Optional<Boolean> exists = removed.contains(id) ? Optional.of(false) : cluster.has(id, owner);
       if (exists.isEmpty()) {
-        note(uncheckedReferences, path, Omission.UNCHECKED_REFERENCE.about(target));
+        note(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!exists.get()) {
         dead.put(target, owner.get());
       }
     }
     if (!dead.isEmpty() && dropsWorkingId(change)) {
       dead.forEach((target, owner) ->
-          note(refusals, path, Problem.BREAKS_REFERENCE.about(target, owner.kind())));
+          note(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, owner.kind())));
       return;
     }
     dead.forEach((target, owner) ->
-        note(deadReferences, path, Problem.DEAD_REFERENCE.about(target, owner.kind())));
+        note(deadReferences, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
   }
 
   private void checkDependencies(String path, ReferenceChange change)
@@ -133,9 +133,9 @@ public final class ReferenceCheck {
       FullPath target = new FullPath(owner.get().path());
       Optional<Boolean> exists = cluster.has(id, owner);
       if (exists.isEmpty()) {
-        note(uncheckedReferences, path, Omission.UNCHECKED_REFERENCE.about(target));
+        note(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!exists.get()) {
-        note(deadReferences, path, Problem.DEPENDENCY_MISSING.about(target));
+        note(deadReferences, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
       }
     }
   }
@@ -159,12 +159,12 @@ public final class ReferenceCheck {
       }
     }
     if (!staying.isEmpty()) {
-      refusals.put(path, List.of(Problem.ID_IN_USE.about(staying)));
+      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(staying)));
     }
   }
 
   private boolean isDroppedBy(String item, String id) {
-    return byReplacedItem.getOrDefault(item, List.of()).stream()
+    return changesByPathOrItemId.getOrDefault(item, List.of()).stream()
         .anyMatch(change -> change.dropped.contains(id));
   }
 

@@ -14,10 +14,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * The item IDs in a snapshot, and the items that refer to them. References from tokens, leases and
@@ -32,7 +32,7 @@ public final class ReferenceIndex implements ClusterIds {
    * The storage prefixes in {@code sys/} that are searched for references. The rest of {@code sys/}
    * is skipped, because it can have millions of records.
    */
-  private static final List<String> SYSTEM_FOLDERS =
+  private static final List<String> SYSTEM_PREFIXES =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
   private final Map<String, IdOwner> owners = new HashMap<>();
@@ -40,32 +40,33 @@ public final class ReferenceIndex implements ClusterIds {
   private final Set<String> madeByLogins = new HashSet<>();
 
   public ReferenceIndex(SnapshotMounts mounts) throws IOException {
-    Map<String, NamespacedMount> byFolder = new HashMap<>();
-    List<String> searched = new ArrayList<>(mounts.workflowFolders());
+    Map<String, NamespacedMount> byPrefix = new HashMap<>();
+    List<String> searched = new ArrayList<>(mounts.workflowPrefixes());
     for (NamespacedMount mount : mounts.all()) {
-      String folder = mounts.folderOf(mount);
-      byFolder.put(folder, mount);
-      if (mount.entry().isAuthMethod() && !mount.entry().isHalfRemoved()) {
+      String prefix = mounts.storagePrefixOf(mount);
+      byPrefix.put(prefix, mount);
+      if (mount.entry().isAuthMethod() && !mount.entry().isTainted()) {
         owners.put(
             mount.accessor(), new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, ""));
       }
-      switch (mount.entry().rootType()) {
+      switch (mount.entry().typeWithoutNsPrefix()) {
         case "kv", "generic", "cubbyhole" -> {}
-        case "system" -> SYSTEM_FOLDERS.forEach(name -> searched.add(folder + name));
-        default -> searched.add(folder);
+        case "system" -> SYSTEM_PREFIXES.forEach(name -> searched.add(prefix + name));
+        default -> searched.add(prefix);
       }
     }
-    RecordNames names = new RecordNames(mounts.snapshot());
+    StorageKeyParser keyParser = new StorageKeyParser(mounts.snapshot());
     Instant takenAt = mounts.snapshot().takenAt();
     mounts
         .snapshot()
         .scan(
             searched,
             (key, content) -> {
-              RecordName name = names.of(key);
-              NamespacedMount mount = byFolder.get(name.folder());
-              if (mount != null && isConfiguration(name.type().form())) {
-                RecordReader.read(name, content.read(), takenAt).forEach(item -> add(item, mount));
+              ParsedStorageKey parsedKey = keyParser.parse(key);
+              NamespacedMount mount = byPrefix.get(parsedKey.mountStoragePrefix());
+              if (mount != null && isConfiguration(parsedKey.type().form())) {
+                RecordReader.read(parsedKey, content.read(), takenAt)
+                    .forEach(item -> add(item, mount));
               }
             });
   }
@@ -79,12 +80,12 @@ public final class ReferenceIndex implements ClusterIds {
   }
 
   private void add(ItemPart item, NamespacedMount mount) {
-    for (String id : Ids.in(item)) {
+    for (String id : Ids.referencedBy(item)) {
       referrers
           .computeIfAbsent(id, _ -> new ArrayList<>())
           .add(new Referrer(item.id(), item.path()));
     }
-    if (item.isAutomatic()) {
+    if (item.isCreatedByServer()) {
       madeByLogins.add(item.id());
     }
     idOf(item, mount).ifPresent(id -> owners.put(id, ownerOf(id, item, mount)));
@@ -92,7 +93,7 @@ public final class ReferenceIndex implements ClusterIds {
 
   /** Returns the ID by which other items can refer to an item. */
   public static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
-    String name = item.source().name();
+    String name = item.parsedKey().relativeKey();
     return switch (item.type().form()) {
       case IDENTITIES -> Optional.of(item.id());
       case NAMED_JSON, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
@@ -103,15 +104,16 @@ public final class ReferenceIndex implements ClusterIds {
   }
 
   private static IdOwner ownerOf(String id, ItemPart item, NamespacedMount mount) {
-    RecordName source = item.source();
+    ParsedStorageKey parsedKey = item.parsedKey();
     return switch (item.type().form()) {
       case IDENTITIES -> {
-        String folder = source.name().startsWith("packer/group/") ? "group/id/" : "entity/id/";
-        yield new IdOwner(IdOwner.Kind.IDENTITY, item.path(), mount, folder + id);
+        String prefix =
+            parsedKey.relativeKey().startsWith("packer/group/") ? "group/id/" : "entity/id/";
+        yield new IdOwner(IdOwner.Kind.IDENTITY, item.path(), mount, prefix + id);
       }
       case APP_ROLE ->
-          new IdOwner(IdOwner.Kind.ROLE, item.path(), mount, source.itemName() + "/role-id");
-      default -> new IdOwner(IdOwner.Kind.OTHER, item.path(), mount, source.itemName());
+          new IdOwner(IdOwner.Kind.ROLE, item.path(), mount, parsedKey.itemName() + "/role-id");
+      default -> new IdOwner(IdOwner.Kind.OTHER, item.path(), mount, parsedKey.itemName());
     };
   }
 

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Serializes values for {@link Difference#seeing}. The MACs of saved plans cover this output, so it
- * must never change, even if the classes that it mentions do.
+ * Serializes values for {@link Difference#withLiveValuesHashed}. The MACs of saved plans cover this
+ * output, so it must never change, even if the classes that it mentions do.
  */
 final class StateText {
   private StateText() {}

@@ -4,9 +4,9 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
@@ -31,8 +31,10 @@ final class TransitRecords {
     long oldest = Math.max(wanted, available);
     key.addProperty(OLDEST_USABLE, oldest);
 
-    RecordName source = current.source();
-    String archiveKey = source.folder() + source.name().replaceFirst("^policy/", "archive/");
+    ParsedStorageKey parsedKey = current.parsedKey();
+    String archiveKey =
+        parsedKey.mountStoragePrefix()
+            + parsedKey.relativeKey().replaceFirst("^policy/", "archive/");
     byte[] archive = current.records().getOrDefault(archiveKey, RecordComparison.bytes(Json.of()));
     List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
     JsonObject versions = Json.objectOrEmpty(key, "keys");
@@ -41,6 +43,6 @@ final class TransitRecords {
           .asMap()
           .putIfAbsent(Long.toString(version), archived.get((int) (version - available)));
     }
-    return oldest == wanted ? List.of() : List.of(Problem.KEY_TRIMMED.note(oldest));
+    return oldest == wanted ? List.of() : List.of(ItemProblem.KEY_TRIMMED.note(oldest));
   }
 }

@@ -12,11 +12,11 @@ import vaultsnapshot.recovery.foreign.Format.Kind;
  *
  * @param layers a description of each nested format, such as "a gzip file", the outermost first
  * @param kind the category of the innermost format
- * @param filters the commands of a shell pipeline that extracts the content; empty if there is no
+ * @param commands the commands of a shell pipeline that extracts the content; empty if there is no
  *     such pipeline
  * @param advice what the user should do if there is no pipeline
  */
-record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters, String advice) {
+record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> commands, String advice) {
   static final Diagnosis SNAPSHOT =
       new Diagnosis(
           List.of(Format.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
@@ -28,7 +28,9 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
     return new Diagnosis(
         List.of(format.description),
         format.kind,
-        format.filter.isEmpty() ? Optional.empty() : Optional.of(List.of(format.filter)),
+        format.decodeCommand.isEmpty()
+            ? Optional.empty()
+            : Optional.of(List.of(format.decodeCommand)),
         format.advice);
   }
 
@@ -37,30 +39,30 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
   }
 
   /** Adds an outer layer, such as a compression, to the diagnosis. */
-  Diagnosis inside(Format layer) {
-    return new Diagnosis(join(List.of(layer.description), layers), kind, filters, advice);
+  Diagnosis withOuterLayer(Format layer) {
+    return new Diagnosis(join(List.of(layer.description), layers), kind, commands, advice);
   }
 
   /** Returns this diagnosis with shell commands added to the start of its extraction pipeline. */
-  Diagnosis after(String... programs) {
-    return new Diagnosis(layers, kind, filters.map(rest -> join(List.of(programs), rest)), advice);
+  Diagnosis withLeadingCommands(String... programs) {
+    return new Diagnosis(layers, kind, commands.map(rest -> join(List.of(programs), rest)), advice);
   }
 
   /**
    * Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might
    * not extract the right content.
    */
-  Diagnosis byHand() {
-    return filters.isEmpty()
+  Diagnosis withManualUnpacking() {
+    return commands.isEmpty()
         ? this
         : new Diagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
   }
 
   /** Adds the name that the diagnosed file has inside an archive. */
-  Diagnosis named(String member) {
+  Diagnosis withDetail(String member) {
     List<String> named = new ArrayList<>(layers);
-    named.set(0, "%s (%s)".formatted(layers.getFirst(), Printable.line(member)));
-    return new Diagnosis(named, kind, filters, advice);
+    named.set(0, "%s (%s)".formatted(layers.getFirst(), Printable.escapeLine(member)));
+    return new Diagnosis(named, kind, commands, advice);
   }
 
   private static List<String> join(List<String> first, List<String> second) {

@@ -46,7 +46,7 @@ enum Format {
       "[\\x80-\\xff]{0,3}[\\x01-\\x7f]\\n[\\x01-\\x7f](audit|auth|core)/",
       "state.bin, which is only a part of a snapshot",
       Kind.UNUSABLE,
-      Format.FOUR_FILES),
+      Format.WHOLE_SNAPSHOT_ADVICE),
   BOLT(
       ".{16}\\xed\\xda\\x0c\\xed",
       "a BoltDB database, such as a node's vault.db or raft.db",
@@ -91,17 +91,17 @@ enum Format {
   // The pattern allows zero bytes, because PowerShell writes UTF-16, which has a zero after each
   // ASCII character.
   BASE64(
-      Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
+      Format.OPTIONAL_BOM + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
       "base64 text",
       Kind.PACKED),
   EMPTY("\\z", "an empty file", Kind.OTHER, "The program that wrote it probably failed."),
   JSON(
-      Format.MARK + "\\s*[{\\[][\\s\\x00]*[\"{]",
+      Format.OPTIONAL_BOM + "\\s*[{\\[][\\s\\x00]*[\"{]",
       "JSON, such as an error response saved by curl, or an export of secrets",
       Kind.OTHER,
       Format.READ_IT),
   HTML(
-      Format.MARK + "\\s*<\\x00?[!?A-Za-z]",
+      Format.OPTIONAL_BOM + "\\s*<\\x00?[!?A-Za-z]",
       "HTML or XML, such as a login page or an S3 error response",
       Kind.OTHER,
       Format.READ_IT),
@@ -115,13 +115,13 @@ enum Format {
 
   static final int START_BYTES = OuterGzip.START_BYTES;
 
-  static final String FOUR_FILES =
+  static final String WHOLE_SNAPSHOT_ADVICE =
       "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
 
   private static final String TEXT = "[\\s\\e\\x20-\\xff]";
 
   /** A pattern for an optional UTF-8 or UTF-16 byte order mark. */
-  private static final String MARK = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
+  private static final String OPTIONAL_BOM = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
   private static final String READ_IT = "Open the file to see what it contains.";
 
@@ -157,9 +157,9 @@ enum Format {
 
   /**
    * The shell command that decodes this format from stdin to stdout. Empty if there is no such
-   * command, or if {@code Layers} unpacks the format itself and builds the command.
+   * command, or if {@code LayerUnpacker} unpacks the format itself and builds the command.
    */
-  final String filter;
+  final String decodeCommand;
 
   Format(String signature, String description, Kind kind) {
     this(signature, description, kind, "");
@@ -169,12 +169,12 @@ enum Format {
     this(signature, description, kind, advice, "");
   }
 
-  Format(String signature, String description, Kind kind, String advice, String filter) {
+  Format(String signature, String description, Kind kind, String advice, String decodeCommand) {
     this.signature = Pattern.compile(signature, Pattern.DOTALL);
     this.description = description;
     this.kind = kind;
     this.advice = advice;
-    this.filter = filter;
+    this.decodeCommand = decodeCommand;
   }
 
   static Format of(byte[] start) {
@@ -204,7 +204,7 @@ enum Format {
    * Returns the format of a file without its second gzip layer, which the CLI removes by itself.
    */
   static Format ofInner(byte[] start) {
-    return of(OuterGzip.isIn(start) ? OuterGzip.gunzip(start) : start);
+    return of(OuterGzip.isDoubleGzipped(start) ? OuterGzip.gunzip(start) : start);
   }
 
   /**

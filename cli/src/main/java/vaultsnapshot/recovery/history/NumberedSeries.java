@@ -22,11 +22,11 @@ final class NumberedSeries {
   private final HistoryFile snapshot;
 
   /** Matches the names in the series, with a group for each number. */
-  private final Pattern names;
+  private final Pattern namePattern;
 
   NumberedSeries(HistoryFile snapshot) {
     this.snapshot = snapshot;
-    this.names =
+    this.namePattern =
         Pattern.compile(
             Stream.of(snapshot.name().split("\\d+", -1))
                 .map(Pattern::quote)
@@ -45,7 +45,7 @@ final class NumberedSeries {
   boolean risesWithTime(List<HistoryFile> files) {
     List<HistoryFile> byNumber =
         files.stream()
-            .filter(file -> file.isSelectableByTime() && names.matcher(file.name()).matches())
+            .filter(file -> file.isSelectableByTime() && namePattern.matcher(file.name()).matches())
             .sorted(this::compareNumbers)
             .toList();
     List<HistoryFile> byTime =
@@ -59,7 +59,7 @@ final class NumberedSeries {
   }
 
   private BigInteger[] numbersIn(HistoryFile file) {
-    Matcher name = names.matcher(file.name());
+    Matcher name = namePattern.matcher(file.name());
     int count = name.matches() ? name.groupCount() : 0;
     return IntStream.rangeClosed(1, count)
         .mapToObj(group -> new BigInteger(name.group(group)))

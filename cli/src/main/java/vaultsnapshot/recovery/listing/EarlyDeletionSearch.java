@@ -30,7 +30,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
    * The default of the stack parameter RetentionDays. It applies if the settings that a deleted
    * snapshot was stored with are unknown.
    */
-  private static final RetentionDays USUAL_DAYS = new RetentionDays(2, 14, 60, 400);
+  private static final RetentionDays DEFAULT_RETENTION = new RetentionDays(2, 14, 60, 400);
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
   public List<String> find() throws IOException, InterruptedException {
@@ -38,8 +38,8 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     if (deleted.isEmpty()) {
       return List.of();
     }
-    SnapshotListing folder = catalog.listFolder();
-    return EarlyDeletions.deletedEarly(deleted, folder, days(deleted, folder));
+    SnapshotListing listing = catalog.readListing();
+    return EarlyDeletions.deletedEarly(deleted, listing, readRetentionBySnapshot(deleted, listing));
   }
 
   /**
@@ -54,14 +54,14 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     if (judged.isEmpty()) {
       return List.of();
     }
-    SnapshotListing folder = catalog.listFolder();
-    folder.snapshots().forEach(listed -> judged.remove(listed.name()));
-    return EarlyDeletions.deletedEarly(deleted, folder, days(judged, folder));
+    SnapshotListing listing = catalog.readListing();
+    listing.snapshots().forEach(listed -> judged.remove(listed.name()));
+    return EarlyDeletions.deletedEarly(deleted, listing, readRetentionBySnapshot(judged, listing));
   }
 
   /** Returns the retention periods that apply to each deleted snapshot. */
-  private Map<SnapshotName, RetentionDays> days(
-      Map<SnapshotName, DeletedObject> deleted, SnapshotListing folder)
+  private Map<SnapshotName, RetentionDays> readRetentionBySnapshot(
+      Map<SnapshotName, DeletedObject> deleted, SnapshotListing listing)
       throws IOException, InterruptedException {
     Map<SnapshotName, RetentionDays> days = new ConcurrentHashMap<>();
     Optional<RetentionDays> given = catalog.bucket().settings().retentionDays();
@@ -69,14 +69,14 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
       deleted.keySet().forEach(name -> days.put(name, given.get()));
       return days;
     }
-    Optional<RetentionDays> newest = catalog.newestDays(folder);
+    Optional<RetentionDays> newest = catalog.readNewestRetentionDays(listing);
     // Read the retention settings from each deleted snapshot's own metadata, because any other
     // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
     ParallelCalls.run(calls -> {
       for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
         calls.add(() -> {
-          RetentionDays then = storedDays(each.getValue()).orElse(USUAL_DAYS);
-          days.put(each.getKey(), newest.map(then::orLonger).orElse(then));
+          RetentionDays then = readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
+          days.put(each.getKey(), newest.map(then::maxPerTier).orElse(then));
         });
       }
     });
@@ -87,9 +87,10 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
    * Returns the retention settings in a deleted snapshot's metadata, or nothing if they can't be
    * read. The request needs s3:GetObjectVersion, which read-only credentials can lack.
    */
-  private Optional<RetentionDays> storedDays(DeletedObject object)
+  private Optional<RetentionDays> readStoredRetention(DeletedObject object)
       throws IOException, InterruptedException {
-    return Task.runOrEmptyIfRefused(() -> catalog.bucket().deleted().headOriginal(object))
+    return Task.runOrEmptyOnPermanentFailure(
+            () -> catalog.bucket().deletedVersions().headOriginal(object))
         .flatMap(found -> found)
         .flatMap(ObjectMetadata::retentionDays);
   }

@@ -15,7 +15,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
@@ -34,7 +34,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
    * How long after the time in a snapshot's name its download can begin, if the event arrived on
    * time. The delay is normally a few seconds, and longer after a Raft election.
    */
-  private static final Duration MAX_START = Duration.ofMinutes(5);
+  private static final Duration MAX_DOWNLOAD_START_DELAY = Duration.ofMinutes(5);
 
   /**
    * Returns the newest snapshot taken by the given time, if any. Passing the exact time in a
@@ -46,7 +46,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     List<ListedSnapshot> candidates =
         catalog.list().stream()
             .filter(listed -> !listed.name().scheduledAt().isAfter(until))
-            .filter(listed -> !listed.name().beforeRestore())
+            .filter(listed -> !listed.name().isPreRestoreBackup())
             .limit(MAX_CHECKED)
             .toList();
     Map<ListedSnapshot, BucketException> refused = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
         stored = catalog.find(name);
       } catch (BucketException failure) {
         // Fail early for the newest name, because the credentials may not read any snapshot.
-        if (!failure.isRefusal() || listed.equals(candidates.getFirst())) {
+        if (!failure.isPermanentDenial() || listed.equals(candidates.getFirst())) {
           throw failure;
         }
         refused.put(listed, failure);
@@ -72,7 +72,9 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
         continue;
       }
       Instant takenAt = ObjectMetadata.takenAt(name, stored.get());
-      boolean named = name.scheduledAt().equals(until) && takenAt.isBefore(until.plus(MAX_START));
+      boolean named =
+          name.scheduledAt().equals(until)
+              && takenAt.isBefore(until.plus(MAX_DOWNLOAD_START_DELAY));
       if (takenAt.isAfter(until) && !named) {
         continue;
       }
@@ -83,7 +85,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
       String line = "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(stored.get());
       stored.get().clusterId().ifPresent(id -> newestByCluster.putIfAbsent(id, line));
     }
-    passOver(refused, newestTime);
+    skipUnlessPossiblyNewer(refused, newestTime);
     if (newest.isEmpty() && !notFound.isEmpty() && catalog.isListed(notFound.getFirst())) {
       throw new ExplainedException(notFound.getFirst().key() + ": " + SnapshotCatalog.NOT_SERVED);
     }
@@ -99,8 +101,8 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     return newest;
   }
 
-  private void passOver(Map<ListedSnapshot, BucketException> refused, Instant choiceTime)
-      throws BucketException {
+  private void skipUnlessPossiblyNewer(
+      Map<ListedSnapshot, BucketException> refused, Instant choiceTime) throws BucketException {
     for (Map.Entry<ListedSnapshot, BucketException> each : refused.entrySet()) {
       if (!each.getKey().wasTakenBefore(choiceTime)) {
         throw each.getValue();
@@ -124,7 +126,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     if (!newer.isEmpty()) {
       notes.accept(
           "Warning: Using %s, although S3 listed a newer snapshot, because the request for it got a 404: %s. It has just been deleted, or a gateway is failing. To check, run 'vault-snapshot list'."
-              .formatted(choice.key(), Problems.firstOf(newer, ", ")));
+              .formatted(choice.key(), InputProblems.joinFirstTen(newer, ", ")));
     }
   }
 }

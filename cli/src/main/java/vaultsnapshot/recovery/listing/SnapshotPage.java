@@ -66,12 +66,12 @@ public record SnapshotPage(
   public String toJson(Optional<List<String>> deletedEarly) {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
-      JsonObject json = RecordJson.tree(entry);
+      JsonObject json = RecordJson.toObject(entry);
       json.addProperty("tier", entry.retention().orElse("kept"));
       json.addProperty("verified", entry.verified());
       list.add(json);
     }
-    return RecordJson.print(
+    return RecordJson.format(
         Json.of(
             "status",
             "listed",

@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Cores;
-import vaultsnapshot.core.catalog.DueSnapshots;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.Retention;
-import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.catalog.RetentionTag;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
@@ -49,9 +49,11 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
    */
   public SnapshotPage page(Optional<Instant> since, Optional<SnapshotName> from, int size)
       throws IOException, InterruptedException {
-    SnapshotListing folder = catalog.listFolder();
+    SnapshotListing listing = catalog.readListing();
     List<ListedSnapshot> all =
-        since.isPresent() ? catalog.since(since.get(), folder.snapshots()) : folder.snapshots();
+        since.isPresent()
+            ? catalog.takenSince(since.get(), listing.snapshots())
+            : listing.snapshots();
     // Skip the newer snapshots instead of searching for the page's first snapshot, which may have
     // expired since the previous page was read.
     List<ListedSnapshot> rest =
@@ -61,14 +63,15 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
                     && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
             .toList();
     Optional<Optional<RetentionDays>> recorded =
-        Task.runOrEmptyIfRefused(
-            () -> all.isEmpty() ? Optional.empty() : catalog.newestDays(folder));
+        Task.runOrEmptyOnPermanentFailure(
+            () -> all.isEmpty() ? Optional.empty() : catalog.readNewestRetentionDays(listing));
     Optional<RetentionDays> days = recorded.flatMap(found -> found);
-    String withoutEnd = recorded.isPresent() ? RetentionTag.KEPT : "?";
-    DueSnapshots due = new DueSnapshots(catalog, folder, days.orElse(RetentionDays.FOR_EVER));
+    String labelIfNoExpiry = recorded.isPresent() ? RetentionTag.KEPT : "?";
+    SnapshotExpiry expiry =
+        new SnapshotExpiry(catalog, listing, days.orElse(RetentionDays.FOR_EVER));
     Optional<LastAudit> audit = Optional.empty();
     try {
-      audit = LastAudit.read(catalog, folder);
+      audit = LastAudit.read(catalog, listing);
     } catch (ExplainedException unreadable) {
       notes.accept(
           "The result of the last backup audit can't be read, so a damaged snapshot may be shown as verified. "
@@ -78,9 +81,10 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
     List<ListedSnapshot> shown = rest.subList(0, Math.min(size, rest.size()));
     for (ListedSnapshot listed : shown) {
-      Optional<Lookup> lookup = lookUp(listed, due);
+      Optional<Lookup> lookup = lookUp(listed, expiry);
       if (lookup.isPresent()) {
-        entries.add(entry(due.stay(listed.name()), lookup.get(), due, audit, withoutEnd));
+        entries.add(
+            entry(expiry.periodOf(listed.name()), lookup.get(), expiry, audit, labelIfNoExpiry));
         lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
       }
     }
@@ -88,12 +92,12 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     if (!all.isEmpty()) {
       // A manual snapshot doesn't show that the scheduled ones can be read.
       for (ListedSnapshot newest :
-          List.of(folder.snapshots().getFirst(), folder.scheduled().getFirst())) {
+          List.of(listing.snapshots().getFirst(), listing.scheduledOrElseAll().getFirst())) {
         if (newestFailure.isEmpty()) {
           newestFailure =
               shown.contains(newest)
                   ? Optional.ofNullable(failures.get(newest))
-                  : lookUp(newest, due).flatMap(Lookup::failure);
+                  : lookUp(newest, expiry).flatMap(Lookup::failure);
         }
       }
     }
@@ -102,24 +106,25 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
         rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
     Map<String, Instant> earliestExpiry =
         days.stream()
-            .flatMap(known -> Retention.atLeast(folder.snapshots(), known).stream())
-            .collect(Collectors.toMap(stay -> stay.name().key(), Stay::end));
+            .flatMap(known -> Retention.minimumPeriodsOf(listing.snapshots(), known).stream())
+            .collect(Collectors.toMap(period -> period.name().key(), RetentionPeriod::end));
     return new SnapshotPage(cluster, all.size(), entries, next, earliestExpiry, newestFailure);
   }
 
   /** Gives the cause and the fix once for each kind of failure, as one key can affect many rows. */
   private void explain(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {
-    Set<String> explained = new HashSet<>(newest.map(SnapshotPageReader::state).stream().toList());
+    Set<String> explained =
+        new HashSet<>(newest.map(SnapshotPageReader::failureLabel).stream().toList());
     for (ExplainedException failure : failures) {
-      if (explained.add(state(failure))) {
+      if (explained.add(failureLabel(failure))) {
         notes.accept(
             "Warning: Not all snapshots can be read. " + Failures.messageAsSentence(failure));
       }
     }
   }
 
-  private static String state(ExplainedException failure) {
+  private static String failureLabel(ExplainedException failure) {
     if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
       return "listed, but not found";
     }
@@ -141,12 +146,13 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       List<String> problems,
       Optional<ExplainedException> failure) {
     static Lookup failed(Optional<BucketObject> stored, ExplainedException failure) {
-      return new Lookup(stored, Optional.empty(), List.of(state(failure)), Optional.of(failure));
+      return new Lookup(
+          stored, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
     }
   }
 
   /** Returns nothing if the snapshot has been deleted since the listing. */
-  private Optional<Lookup> lookUp(ListedSnapshot listed, DueSnapshots due)
+  private Optional<Lookup> lookUp(ListedSnapshot listed, SnapshotExpiry expiry)
       throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
@@ -163,40 +169,46 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
         problems.add("archived in " + found.get().storageClass());
       }
       Optional<Receipt> receipt =
-          !listed.hasReceipt() && due.isDue(name) && due.isTaggedToExpire(name)
+          !listed.hasReceipt() && expiry.mayHaveExpired(name) && expiry.isTaggedToExpire(name)
               ? Optional.empty()
               : new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {})
                   .checkReceipt(name, found.get(), problems);
       return Optional.of(new Lookup(found, receipt, problems, Optional.empty()));
     } catch (BucketException failure) {
-      if (!failure.isRefusal()) {
+      if (!failure.isPermanentDenial()) {
         throw failure;
       }
       // The metadata doesn't need the KMS key.
       return Optional.of(
           Lookup.failed(
-              Task.runOrEmptyIfRefused(() -> catalog.find(name)).flatMap(found -> found), failure));
+              Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name)).flatMap(found -> found),
+              failure));
     }
   }
 
   /**
    * Returns a snapshot's row.
    *
-   * @param withoutEnd the retention to show if no end can be calculated
+   * @param labelIfNoExpiry the retention to show if no end can be calculated
    */
   private SnapshotPage.Entry entry(
-      Stay stay, Lookup lookup, DueSnapshots due, Optional<LastAudit> audit, String withoutEnd)
+      RetentionPeriod period,
+      Lookup lookup,
+      SnapshotExpiry expiry,
+      Optional<LastAudit> audit,
+      String labelIfNoExpiry)
       throws IOException, InterruptedException {
-    ListedSnapshot listed = stay.snapshot();
+    ListedSnapshot listed = period.snapshot();
     Optional<BucketObject> stored = lookup.stored();
     // Show "?" if the tag can't be read. Some S3-compatible stores don't support tags, and
     // read-only credentials often can't read them.
     Optional<String> tag =
-        Task.runOrEmptyIfRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
+        Task.runOrEmptyOnPermanentFailure(() -> catalog.readRetentionTag(listed.name()))
+            .orElse(Optional.of("?"));
     Instant end =
-        stay.expiresWith(tag)
-            ? RetentionTag.end(stay.expiryTag(), listed.storedAt(), due.days())
-            : due.end(stay, tag);
+        period.isExpiredByTag(tag)
+            ? RetentionTag.expiryTimeOf(period.expiryTag(), listed.storedAt(), expiry.days())
+            : expiry.expiryTime(period, tag);
     boolean expires =
         Duration.between(listed.storedAt(), end).toDays() < RetentionDays.FOR_EVER.longest();
     return new SnapshotPage.Entry(
@@ -204,10 +216,10 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
         stored
             .map(object -> ObjectMetadata.takenAt(listed.name(), object))
             .orElse(listed.name().scheduledAt()),
-        listed.name().manual(),
+        listed.name().isManual(),
         stored.map(BucketObject::sizeBytes).orElse(listed.sizeBytes()),
         listed.storageClass(),
-        tag.or(() -> stay.tier().map(tier -> expires ? tier.tagValue() : withoutEnd)),
+        tag.or(() -> period.tier().map(tier -> expires ? tier.tagValue() : labelIfNoExpiry)),
         Optional.of(end).filter(_ -> expires),
         lookup
             .receipt()
@@ -217,7 +229,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
                     object -> ObjectMetadata.number(object, ObjectMetadata.APPLIED_INDEX))),
         stored.flatMap(BucketObject::clusterId),
         audit
-            .flatMap(last -> last.objectionTo(listed))
+            .flatMap(last -> last.summarizeDefectOf(listed))
             .or(() -> lookup.problems().stream().findFirst()));
   }
 }

@@ -26,16 +26,16 @@ final class AliasMerge {
   private final IdentityDraft draft;
   private final UndoSelection selection;
   private final ThreeStates states;
-  private final Set<String> returning;
+  private final Set<String> recoveredMountUuids;
 
   /**
    * The aliases before the incident, by alias ID. The next two fields hold those after the incident
    * and now.
    */
-  private final Map<String, Owned> from;
+  private final Map<String, OwnedAlias> from;
 
-  private final Map<String, Owned> to;
-  private final Map<String, Owned> now;
+  private final Map<String, OwnedAlias> to;
+  private final Map<String, OwnedAlias> now;
 
   /**
    * The auth methods by accessor. Each is taken from the first state that has it: before the
@@ -46,14 +46,14 @@ final class AliasMerge {
   /** The IDs of the aliases that the incident added and that the merge removes. */
   private final Set<String> removed = new HashSet<>();
 
-  private final Map<String, Owned> goingBack = new LinkedHashMap<>();
+  private final Map<String, OwnedAlias> aliasesToRevert = new LinkedHashMap<>();
 
-  private record Owned(Identity owner, Alias alias) {
+  private record OwnedAlias(Identity owner, Alias alias) {
     String id() {
       return alias.id();
     }
 
-    String login() {
+    String loginKey() {
       return owner.loginKey(alias);
     }
 
@@ -65,10 +65,10 @@ final class AliasMerge {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
 
-    boolean isSame(@Nullable Owned other) {
+    boolean isSame(@Nullable OwnedAlias other) {
       return other != null
           && owner.id().equals(other.owner.id())
-          && alias.login().equals(other.alias.login())
+          && alias.accessorAndName().equals(other.alias.accessorAndName())
           && alias.customMetadata().equals(other.alias.customMetadata());
     }
   }
@@ -76,27 +76,30 @@ final class AliasMerge {
   /**
    * Creates the merge of one namespace's aliases.
    *
-   * @param returning the UUIDs of the deleted auth methods that this run recovers
+   * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
    */
   AliasMerge(
-      IdentityDraft draft, UndoSelection selection, ThreeStates states, Set<String> returning) {
+      IdentityDraft draft,
+      UndoSelection selection,
+      ThreeStates states,
+      Set<String> recoveredMountUuids) {
     this.draft = draft;
     this.selection = selection;
     this.states = states;
-    this.returning = returning;
-    this.from = aliasesIn(draft.from);
-    this.to = aliasesIn(draft.to);
+    this.recoveredMountUuids = recoveredMountUuids;
+    this.from = aliasesIn(draft.before);
+    this.to = aliasesIn(draft.after);
     this.now = aliasesIn(draft.now);
-    for (ClusterState state : List.of(states.from, states.to, states.now)) {
+    for (ClusterState state : List.of(states.before, states.after, states.now)) {
       state
-          .workingMounts()
+          .mountsNotBeingDisabled()
           .forEach(method -> methods.putIfAbsent(method.mount().accessor(), method));
     }
   }
 
   void run() {
     to.values().stream()
-        .filter(added -> draft.scope.overwrites() && !from.containsKey(added.id()))
+        .filter(added -> draft.options.overwrites() && !from.containsKey(added.id()))
         .forEach(this::revertAddition);
     from.values().stream().filter(old -> !old.isSame(to.get(old.id()))).forEach(this::revertChange);
     dropBlocked();
@@ -107,10 +110,10 @@ final class AliasMerge {
    * Removes an alias that the incident added. If the incident also added the alias's entity or
    * group, both are kept.
    */
-  private void revertAddition(Owned added) {
-    Owned current = now.get(added.id());
+  private void revertAddition(OwnedAlias added) {
+    OwnedAlias current = now.get(added.id());
     if (current == null
-        || draft.from.get(added.owner().id()).isEmpty()
+        || draft.before.get(added.owner().id()).isEmpty()
         || !wants(added)
         || replacesDeadAlias(added)) {
       return;
@@ -120,7 +123,7 @@ final class AliasMerge {
     } else if (added.isSame(current)) {
       removed.add(added.id());
     } else {
-      draft.leave(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
+      draft.reportUnreverted(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
     }
   }
 
@@ -129,16 +132,16 @@ final class AliasMerge {
    * name, whose auth method is gone. The added alias is then kept, because the user needs it to log
    * in.
    */
-  private boolean replacesDeadAlias(Owned added) {
-    Identity owner = draft.from.get(added.owner().id()).orElseThrow();
+  private boolean replacesDeadAlias(OwnedAlias added) {
+    Identity owner = draft.before.get(added.owner().id()).orElseThrow();
     return owner.aliases().stream()
         .filter(old -> old.name().equals(added.alias().name()))
-        .anyMatch(old -> !hasMethodAfterwards(new Owned(owner, old)));
+        .anyMatch(old -> !hasMethodAfterwards(new OwnedAlias(owner, old)));
   }
 
-  private void revertChange(Owned old) {
-    Owned after = to.get(old.id());
-    Owned current = now.get(old.id());
+  private void revertChange(OwnedAlias old) {
+    OwnedAlias after = to.get(old.id());
+    OwnedAlias current = now.get(old.id());
     String owner = old.owner().id();
     if (old.isSame(current)
         || !isChosen(old, after)
@@ -154,14 +157,14 @@ final class AliasMerge {
     } else if (after == null
         ? (current != null || hasDeletedSuccessor(old))
         : !after.isSame(current)) {
-      draft.leave(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
-    } else if (current != null && !draft.scope.overwrites()) {
+      draft.reportUnreverted(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
+    } else if (current != null && !draft.options.overwrites()) {
       reportConflict(old, current);
     } else if (current != null && selection.excludes(draft.refOf(current.owner().id()))) {
-      draft.leave(
+      draft.reportUnreverted(
           owner, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.currentPathOf(current.owner().id())));
     } else {
-      goingBack.put(old.id(), old);
+      aliasesToRevert.put(old.id(), old);
     }
   }
 
@@ -171,10 +174,10 @@ final class AliasMerge {
    * so that its logins don't keep the new owner's permissions. If the incident itself deleted the
    * old owner or created the new one, the alias stays where it is, and is reported as not reverted.
    */
-  private void takeFromNewOwner(Owned old, Owned moved) {
+  private void takeFromNewOwner(OwnedAlias old, OwnedAlias moved) {
     String owner = old.owner().id();
-    if (draft.wasDeleted(owner) || draft.from.get(moved.owner().id()).isEmpty()) {
-      draft.leave(
+    if (draft.wasDeleted(owner) || draft.before.get(moved.owner().id()).isEmpty()) {
+      draft.reportUnreverted(
           moved.owner().id(),
           MergeSkipReason.LINK_LEFT_OUT,
           List.of(draft.refOf(owner).path().text()));
@@ -187,11 +190,11 @@ final class AliasMerge {
    * Returns whether the incident replaced this alias with a new one for the same name and auth
    * method, and somebody has deleted the new alias since.
    */
-  private boolean hasDeletedSuccessor(Owned old) {
-    return draft.to.get(old.owner().id()).stream()
+  private boolean hasDeletedSuccessor(OwnedAlias old) {
+    return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias ->
-            alias.login().equals(old.alias().login())
+            alias.accessorAndName().equals(old.alias().accessorAndName())
                 && !from.containsKey(alias.id())
                 && !now.containsKey(alias.id()));
   }
@@ -200,8 +203,8 @@ final class AliasMerge {
    * Returns whether the user's selection includes the incident's change to an alias. An alias that
    * the incident moved is selected through either its old or its new owner.
    */
-  private boolean isChosen(Owned old, @Nullable Owned after) {
-    if (!draft.scope.overwrites()) {
+  private boolean isChosen(OwnedAlias old, @Nullable OwnedAlias after) {
+    if (!draft.options.overwrites()) {
       // An alias of a local auth method is an item of its own, so it can be recovered even if its
       // entity was never deleted.
       return wants(old)
@@ -213,14 +216,14 @@ final class AliasMerge {
     }
     boolean isImplied =
         methodOf(old)
-            .filter(method -> states.to.mount(method.uuid()).isEmpty())
+            .filter(method -> states.after.mount(method.uuid()).isEmpty())
             .filter(method -> selection.wants(ItemRef.of(method.uuid(), method.path())))
             .isPresent();
     return (wants(old) || isImplied || (after != null && wants(after)))
         && refsOf(old).noneMatch(selection::excludes);
   }
 
-  private boolean isRepairedByHand(Owned old) {
+  private boolean isRepairedByHand(OwnedAlias old) {
     return draft.now.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias -> !to.containsKey(alias.id()) && old.isSame(now.get(alias.id())));
@@ -233,12 +236,12 @@ final class AliasMerge {
   private void dropBlocked() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
-      Map<String, Owned> staying = stayingByLoginAndSlot();
-      for (Owned old : List.copyOf(goingBack.values())) {
-        Optional<Owned> blocker =
-            rivalsOf(old, staying).filter(rival -> !givesWay(rival)).findFirst();
+      Map<String, OwnedAlias> staying = stayingByLoginAndSlot();
+      for (OwnedAlias old : List.copyOf(aliasesToRevert.values())) {
+        Optional<OwnedAlias> blocker =
+            rivalsOf(old, staying).filter(rival -> !mayBeDisplaced(rival)).findFirst();
         if (blocker.isPresent()) {
-          goingBack.remove(old.id());
+          aliasesToRevert.remove(old.id());
           reportConflict(old, blocker.get());
           hasChanged = true;
         }
@@ -250,29 +253,29 @@ final class AliasMerge {
    * Reports that an alias can't be reverted because of another alias. The report gives the other
    * alias's owner and auth method but not its name, which can be a secret AppRole role ID.
    */
-  private void reportConflict(Owned old, Owned blocker) {
-    draft.leave(
+  private void reportConflict(OwnedAlias old, OwnedAlias blocker) {
+    draft.reportUnreverted(
         old.owner().id(),
         MergeSkipReason.ALIAS_TAKEN,
         List.of(draft.currentPathOf(blocker.owner().id()), methodPathOf(blocker)));
   }
 
   private void apply() {
-    Map<String, Owned> staying = stayingByLoginAndSlot();
-    for (Owned old : goingBack.values()) {
-      for (Owned rival : rivalsOf(old, staying).toList()) {
-        if (isOnlyFromLogin(rival.owner())) {
+    Map<String, OwnedAlias> staying = stayingByLoginAndSlot();
+    for (OwnedAlias old : aliasesToRevert.values()) {
+      for (OwnedAlias rival : rivalsOf(old, staying).toList()) {
+        if (isUntouchedAutoCreatedEntity(rival.owner())) {
           draft.remove(rival.owner().id(), old.owner().id());
         } else {
           removed.add(rival.id());
         }
       }
     }
-    for (Owned current : now.values()) {
-      if (removed.contains(current.id()) || goingBack.containsKey(current.id())) {
+    for (OwnedAlias current : now.values()) {
+      if (removed.contains(current.id()) || aliasesToRevert.containsKey(current.id())) {
         draft.change(current.owner().id(), owner -> owner.withoutAlias(current.id()));
       }
-      Owned old = goingBack.get(current.id());
+      OwnedAlias old = aliasesToRevert.get(current.id());
       if (old != null) {
         // The alias returns to its original entity, so take that entity off the current owner's
         // list of merged entities. Otherwise the server would treat it as part of the current
@@ -283,26 +286,29 @@ final class AliasMerge {
         }
       }
     }
-    goingBack
+    aliasesToRevert
         .values()
         .forEach(old -> draft.change(old.owner().id(), owner -> owner.withAlias(old.alias())));
   }
 
-  private Map<String, Owned> stayingByLoginAndSlot() {
-    Map<String, Owned> staying = new HashMap<>();
-    for (Owned current : now.values()) {
+  private Map<String, OwnedAlias> stayingByLoginAndSlot() {
+    Map<String, OwnedAlias> staying = new HashMap<>();
+    for (OwnedAlias current : now.values()) {
       if (!removed.contains(current.id())
-          && !goingBack.containsKey(current.id())
+          && !aliasesToRevert.containsKey(current.id())
           && !draft.isRemoved(current.owner().id())) {
-        staying.put(current.login(), current);
+        staying.put(current.loginKey(), current);
         staying.put(current.slot(), current);
       }
     }
     return staying;
   }
 
-  private static Stream<Owned> rivalsOf(Owned old, Map<String, Owned> staying) {
-    return Stream.of(old.login(), old.slot()).map(staying::get).filter(Objects::nonNull).distinct();
+  private static Stream<OwnedAlias> rivalsOf(OwnedAlias old, Map<String, OwnedAlias> staying) {
+    return Stream.of(old.loginKey(), old.slot())
+        .map(staying::get)
+        .filter(Objects::nonNull)
+        .distinct();
   }
 
   /**
@@ -310,58 +316,59 @@ final class AliasMerge {
    * created it, and that it wasn't edited since. If a login created its entity and somebody has
    * disabled that entity, the alias stays, because removing it would let the user log in again.
    */
-  private boolean givesWay(Owned rival) {
+  private boolean mayBeDisplaced(OwnedAlias rival) {
     String owner = rival.owner().id();
     if (selection.excludes(draft.refOf(owner))) {
       return false;
     }
-    if (isOnlyFromLogin(rival.owner())) {
+    if (isUntouchedAutoCreatedEntity(rival.owner())) {
       return true;
     }
-    boolean hasNewOwner = draft.from.get(owner).isEmpty();
-    return draft.scope.overwrites()
+    boolean hasNewOwner = draft.before.get(owner).isEmpty();
+    return draft.options.overwrites()
         && !from.containsKey(rival.id())
         && rival.isSame(to.get(rival.id()))
         && !(hasNewOwner
-            && (Identity.isGenerated(rival.owner().name())
+            && (Identity.hasGeneratedName(rival.owner().name())
                 || IdentityMerge.isEditedLater(draft, owner)));
   }
 
-  private boolean isOnlyFromLogin(Identity entity) {
-    return entity.isFromLogin()
-        && draft.from.get(entity.id()).isEmpty()
+  private boolean isUntouchedAutoCreatedEntity(Identity entity) {
+    return entity.isAutoCreatedByLogin()
+        && draft.before.get(entity.id()).isEmpty()
         && !entity.isDisabled()
         && entity.mfaMethods().isEmpty()
         && entity.aliases().size() == 1
-        && draft.now.groupsNaming(entity).isEmpty();
+        && draft.now.groupsReferencing(entity).isEmpty();
   }
 
-  private void leaveOut(Owned owned) {
-    draft.leave(owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
+  private void leaveOut(OwnedAlias owned) {
+    draft.reportUnreverted(
+        owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
   }
 
-  private String methodPathOf(Owned owned) {
+  private String methodPathOf(OwnedAlias owned) {
     return methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().accessor());
   }
 
-  private boolean isMethodExcluded(Owned owned) {
+  private boolean isMethodExcluded(OwnedAlias owned) {
     return methodOf(owned)
         .filter(method -> selection.excludes(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
-  private boolean hasMethodAfterwards(Owned owned) {
+  private boolean hasMethodAfterwards(OwnedAlias owned) {
     return methodOf(owned)
         .map(MountState::uuid)
-        .filter(uuid -> returning.contains(uuid) || states.now.mount(uuid).isPresent())
+        .filter(uuid -> recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent())
         .isPresent();
   }
 
-  private Optional<MountState> methodOf(Owned owned) {
+  private Optional<MountState> methodOf(OwnedAlias owned) {
     return Optional.ofNullable(methods.get(owned.alias().accessor()));
   }
 
-  private boolean wants(Owned owned) {
+  private boolean wants(OwnedAlias owned) {
     return refsOf(owned).anyMatch(selection::wants) && refsOf(owned).noneMatch(selection::excludes);
   }
 
@@ -370,17 +377,17 @@ final class AliasMerge {
    * auth method is local, the alias itself. The {@code diff} command lists a local alias as an item
    * of its own.
    */
-  private Stream<ItemRef> refsOf(Owned owned) {
+  private Stream<ItemRef> refsOf(OwnedAlias owned) {
     ItemRef owner = draft.refOf(owned.owner().id());
     return owned.alias().isLocal()
         ? Stream.of(owner, ItemRef.of(owned.id(), draft.pathOf(owned.alias().path())))
         : Stream.of(owner);
   }
 
-  private static Map<String, Owned> aliasesIn(IdentityStore store) {
-    Map<String, Owned> aliases = new LinkedHashMap<>();
+  private static Map<String, OwnedAlias> aliasesIn(IdentityStore store) {
+    Map<String, OwnedAlias> aliases = new LinkedHashMap<>();
     for (Identity owner : store.all()) {
-      owner.aliases().forEach(alias -> aliases.put(alias.id(), new Owned(owner, alias)));
+      owner.aliases().forEach(alias -> aliases.put(alias.id(), new OwnedAlias(owner, alias)));
     }
     return aliases;
   }

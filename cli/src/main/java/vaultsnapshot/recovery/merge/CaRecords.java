@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
-import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
@@ -27,7 +27,7 @@ public final class CaRecords {
 
   /**
    * Creates the rules for one pair of states. Both maps are keyed by item ID, and must include
-   * every record that {@link #isNeeded} selects.
+   * every record that {@link #mustBeLoaded} selects.
    *
    * @param old the items in the snapshot to recover from
    * @param now the items in the later state that the snapshot is compared with
@@ -41,13 +41,14 @@ public final class CaRecords {
    * Returns whether this class needs a storage record even if the user didn't select it. It needs
    * all issuers and keys, and the settings that name the default issuer and key.
    */
-  public static boolean isNeeded(RecordName name) {
-    return (name.type().isKey() || name.type().form().hasDefaults())
-        && NAMES.matcher(name.name()).matches();
+  public static boolean mustBeLoaded(ParsedStorageKey parsedKey) {
+    return (parsedKey.type().holdsKeyMaterial() || parsedKey.type().form().hasDefaults())
+        && NAMES.matcher(parsedKey.relativeKey()).matches();
   }
 
   public static boolean isIssuer(StoredItem item) {
-    return item.source().type().isKey() && item.source().name().startsWith("config/issuer/");
+    return item.parsedKey().type().holdsKeyMaterial()
+        && item.parsedKey().relativeKey().startsWith("config/issuer/");
   }
 
   /**
@@ -55,7 +56,8 @@ public final class CaRecords {
    * reimported with another ID.
    */
   public static Optional<String> materialOf(StoredItem item) {
-    if (!item.source().type().isKey() || !item.source().type().form().isStoredById()) {
+    if (!item.parsedKey().type().holdsKeyMaterial()
+        || !item.parsedKey().type().form().isStoredById()) {
       return Optional.empty();
     }
     return Json.text(item.fields(), "certificate")
@@ -64,7 +66,7 @@ public final class CaRecords {
         // identifies it.
         .filter(text -> !text.isEmpty())
         .or(() -> Json.text(item.fields(), "public_key"))
-        .map(text -> item.source().folder() + text.strip());
+        .map(text -> item.parsedKey().mountStoragePrefix() + text.strip());
   }
 
   /**
@@ -83,15 +85,15 @@ public final class CaRecords {
     if (!isIssuer(issuer)) {
       return List.of();
     }
-    String folder = issuer.source().folder();
+    String prefix = issuer.parsedKey().mountStoragePrefix();
     String keyId = Json.text(issuer.fields(), "key_id").orElse("");
     List<StoredItem> needed = new ArrayList<>();
-    StoredItem key = old.get(folder + "config/key/" + keyId);
+    StoredItem key = old.get(prefix + "config/key/" + keyId);
     if (key != null && !now.containsKey(key.id())) {
       needed.add(key);
     }
-    addIfNoDefault(folder + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
-    addIfNoDefault(folder + "config/keys", keyId, needed);
+    addIfNoDefault(prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
+    addIfNoDefault(prefix + "config/keys", keyId, needed);
     return needed;
   }
 
@@ -113,11 +115,11 @@ public final class CaRecords {
    * {@code config/keys}.
    */
   public static Optional<String> defaultOf(StoredItem settings) {
-    if (!settings.source().name().matches("config/(issuers|keys)")) {
+    if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
     return Json.text(settings.fields(), "default")
-        .map(id -> settings.source().key().replaceFirst("s$", "/") + id);
+        .map(id -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + id);
   }
 
   /**
@@ -126,8 +128,8 @@ public final class CaRecords {
    */
   public static boolean isRevokedSince(StoredItem old, StoredItem now) {
     return isIssuer(old)
-        && Fields.isSet(now.fields().get("revoked"))
-        && !Fields.isSet(old.fields().get("revoked"));
+        && FieldRules.isSet(now.fields().get("revoked"))
+        && !FieldRules.isSet(old.fields().get("revoked"));
   }
 
   /**
@@ -135,7 +137,7 @@ public final class CaRecords {
    * included this deleted issuer. The server recomputes chains only when its API imports or deletes
    * an issuer, so it won't do so after a restore.
    */
-  public List<RecordChange> chainsWith(StoredItem issuer, String path, String engineId)
+  public List<RecordChange> chainRepairsFor(StoredItem issuer, String path, String engineId)
       throws IOException {
     List<RecordChange> changes = new ArrayList<>();
     if (!isIssuer(issuer) || now.containsKey(issuer.id())) {
@@ -146,11 +148,11 @@ public final class CaRecords {
       StoredItem current = now.get(other.id());
       if (current != null
           && isIssuer(other)
-          && other.source().folder().equals(issuer.source().folder())
+          && other.parsedKey().mountStoragePrefix().equals(issuer.parsedKey().mountStoragePrefix())
           && Json.texts(other.fields(), "ca_chain").contains(certificate)) {
         JsonObject record = current.json();
         record.add("ca_chain", other.fields().get("ca_chain"));
-        String key = current.source().key();
+        String key = current.parsedKey().storageKey();
         changes.add(
             new RecordChange(
                 path,

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * @param namespaces the paths of all namespaces except the root namespace, by their storage
  *     prefixes
  * @param items roles, users, keys, policies and the like, by item ID
- * @param parts the items with a special storage format, such as the autopilot settings and audit
- *     devices, by item ID
+ * @param specialItems the items with a special storage format, such as the autopilot settings and
+ *     audit devices, by item ID
  * @param secrets the KV secrets, by item ID
  * @param identities each namespace's entities and groups, by the storage prefix of its {@code
  *     identity/} mount
@@ -27,13 +27,14 @@ public record ClusterState(
     Map<String, MountState> mounts,
     Map<String, FullPath> namespaces,
     Map<String, StoredItem> items,
-    Map<String, ItemPart> parts,
+    Map<String, ItemPart> specialItems,
     Map<String, SecretState> secrets,
     Map<String, IdentityStore> identities,
     Map<String, FullPath> quotaPaths) {
 
   public ClusterState withSecrets(Map<String, SecretState> others) {
-    return new ClusterState(mounts, namespaces, items, parts, others, identities, quotaPaths);
+    return new ClusterState(
+        mounts, namespaces, items, specialItems, others, identities, quotaPaths);
   }
 
   /**
@@ -42,31 +43,32 @@ public record ClusterState(
    */
   public Optional<MountState> mount(String uuid) {
     return Optional.ofNullable(mounts.get(uuid))
-        .filter(found -> !found.mount().entry().isHalfRemoved());
+        .filter(found -> !found.mount().entry().isTainted());
   }
 
-  List<MountState> workingMounts() {
+  List<MountState> mountsNotBeingDisabled() {
     return mounts.keySet().stream().flatMap(uuid -> mount(uuid).stream()).toList();
   }
 
   boolean hasNamespaceOf(MountState mount) {
-    return mount.namespaceFolder().isEmpty() || namespaces.containsKey(mount.namespaceFolder());
+    return mount.namespaceStoragePrefix().isEmpty()
+        || namespaces.containsKey(mount.namespaceStoragePrefix());
   }
 
   Optional<StoredItem> item(String id) {
     return Optional.ofNullable(items.get(id));
   }
 
-  Optional<ItemPart> part(String id) {
-    return Optional.ofNullable(parts.get(id));
+  Optional<ItemPart> specialItem(String id) {
+    return Optional.ofNullable(specialItems.get(id));
   }
 
   Optional<SecretState> secret(String id) {
     return Optional.ofNullable(secrets.get(id));
   }
 
-  public IdentityStore identitiesIn(String folder) {
-    return identities.getOrDefault(folder, IdentityStore.of(List.of()));
+  public IdentityStore identitiesIn(String prefix) {
+    return identities.getOrDefault(prefix, IdentityStore.of(List.of()));
   }
 
   /** Returns a fixed text, to keep the cluster's data out of logs and error messages. */

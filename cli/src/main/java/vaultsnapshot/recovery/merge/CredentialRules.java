@@ -16,7 +16,9 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * works.
    */
   List<String> lostIn(StoredItem old, StoredItem later) {
-    return mode.revertsRun() && isOidcKey(old) && differ(old.fieldRules().credentials(), old, later)
+    return mode.revertsEarlierRun()
+            && isOidcKey(old)
+            && differ(old.fieldRules().credentials(), old, later)
         ? List.of("keys")
         : old.credentialsLostIn(later);
   }
@@ -27,10 +29,11 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /** Returns whether reverting an edit also reverts the item's credentials. */
-  boolean revertsEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
+  boolean revertsCredentialsWithEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
     boolean touchedAccount =
-        old.fieldRules().accounts().stream().anyMatch(account -> differ(account.others(), old, to));
-    return reverts(item, withoutDestroyedAdditions(old, to, now), now)
+        old.fieldRules().accounts().stream()
+            .anyMatch(account -> differ(account.fieldsBoundToPassword(), old, to));
+    return revertsCredentials(item, withoutDestroyedAdditions(old, to, now), now)
         && (touchedAccount || !lostIn(old, to).isEmpty());
   }
 
@@ -44,30 +47,32 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /** Returns whether an item gets its old credentials instead of its current ones. */
-  boolean reverts(ItemRef item, StoredItem to, StoredItem now) {
+  boolean revertsCredentials(ItemRef item, StoredItem to, StoredItem now) {
     return selection.wantsOldCredentials(item)
         && mode.mayReplaceCredentials(wouldLoseNewer(to, now));
   }
 
   /** Returns whether an item may replace its successor, and so the successor's credentials. */
   boolean replacesSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
-    if (!mode.revertsRun() || lostIn(old, now).isEmpty()) {
+    if (!mode.revertsEarlierRun() || lostIn(old, now).isEmpty()) {
       return true;
     }
     // The printed command has no --old-credentials for a key that the run only renamed.
-    return old.source().type().isKey()
+    return old.parsedKey().type().holdsKeyMaterial()
         ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
-        : reverts(item, successor, now);
+        : revertsCredentials(item, successor, now);
   }
 
   /**
    * Returns whether a user or role still has a password or ID that the run may have written.
    * Vault's own account, such as an LDAP bind password, lets nobody log in.
    */
-  boolean hasLoginOfRun(StoredItem old, StoredItem to, StoredItem now) {
+  boolean keepsCredentialOfRevertedRun(StoredItem old, StoredItem to, StoredItem now) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentials());
-    old.fieldRules().accounts().forEach(account -> account.password().forEach(fields::remove));
-    return old.source().isOfAuthMethod()
+    old.fieldRules()
+        .accounts()
+        .forEach(account -> account.passwordFields().forEach(fields::remove));
+    return old.parsedKey().isOfAuthMethod()
         && fields.stream()
             .map(List::of)
             .anyMatch(field -> differ(field, old, to) && !differ(field, to, now));
@@ -77,7 +82,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     if (!isOidcKey(item)) {
       return MergeSkipReason.KEPT_CREDENTIALS;
     }
-    return mode.revertsRun()
+    return mode.revertsEarlierRun()
         ? MergeSkipReason.KEPT_SIGNING_KEYS_AFTER_RUN
         : MergeSkipReason.KEPT_SIGNING_KEYS;
   }
@@ -85,18 +90,18 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** A key, such as a transit key, is never lost, because the plan renames it. */
   private static boolean wouldLoseNewer(StoredItem to, StoredItem now) {
     Set<String> fields = new HashSet<>(to.fieldRules().credentials());
-    to.fieldRules().accounts().forEach(account -> fields.addAll(account.others()));
-    return !to.source().type().isKey()
+    to.fieldRules().accounts().forEach(account -> fields.addAll(account.fieldsBoundToPassword()));
+    return !to.parsedKey().type().holdsKeyMaterial()
         && (differ(fields, to, now)
             || !to.credentialsLostIn(now).isEmpty()
             || !to.secretIdKeys(_ -> true).containsAll(now.secretIdKeys(_ -> true)));
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {
-    return !one.fieldRules().differing(fields, one.fields(), other.fields()).isEmpty();
+    return !one.fieldRules().differingFields(fields, one.fields(), other.fields()).isEmpty();
   }
 
   private static boolean isOidcKey(StoredItem item) {
-    return item.source().type().form() == RecordType.Form.OIDC_KEY;
+    return item.parsedKey().type().form() == RecordType.Form.OIDC_KEY;
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.PolicyName;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * Takes an incident's changes out of one item, as {@code git revert} does with the lines of a file.
@@ -38,7 +38,7 @@ public final class FieldMerge {
   /** The name of the synthetic field that holds the hash of a KV secret's data. */
   static final String VALUE = "value";
 
-  private static final Pattern ALONE =
+  private static final Pattern INDEPENDENT_FIELDS =
       Pattern.compile(
           "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE);
 
@@ -64,7 +64,7 @@ public final class FieldMerge {
           "token_ttl", List.of("ttl", "TTL"),
           "token_max_ttl", List.of("max_ttl", "MaxTTL"));
 
-  private final Fields rules;
+  private final FieldRules rules;
   private final JsonObject from;
   private final JsonObject to;
   private final JsonObject now;
@@ -74,7 +74,7 @@ public final class FieldMerge {
    * The field that is certain to name Vault's policies. An engine's {@code policies} can be
    * Consul's or Nomad's, whose names are case-sensitive.
    */
-  private String vaultPolicies = "token_policies";
+  private String vaultPoliciesField = "token_policies";
 
   private final Set<String> conflicts = new TreeSet<>();
   private final Set<String> editedBeside = new TreeSet<>();
@@ -85,12 +85,12 @@ public final class FieldMerge {
    * The result of merging an item's fields.
    *
    * @param fields all fields of the item after the merge
-   * @param writes whether the item must be written, because the merged fields differ from the
+   * @param needsWrite whether the item must be written, because the merged fields differ from the
    *     current ones
    * @param conflicts the fields that the incident changed, but that aren't reverted because of a
    *     later edit
-   * @param editedBeside the other fields that were edited later, and are merged as one unit with
-   *     the conflicting ones
+   * @param laterEditsInSameUnit the other fields that were edited later, and are merged as one unit
+   *     with the conflicting ones
    * @param boundToPassword the fields, such as a username or URL, that aren't reverted because
    *     their password has changed
    * @param boundToSettings the unreverted settings that keep a user's or role's policies from being
@@ -98,17 +98,18 @@ public final class FieldMerge {
    */
   public record Result(
       JsonObject fields,
-      boolean writes,
+      boolean needsWrite,
       List<String> conflicts,
-      List<String> editedBeside,
+      List<String> laterEditsInSameUnit,
       List<String> boundToPassword,
       List<String> boundToSettings) {
     /**
      * Returns this result marked as needing a write even if no field changes, for example because
      * the item's secret IDs must be recovered.
      */
-    Result writing() {
-      return new Result(fields, true, conflicts, editedBeside, boundToPassword, boundToSettings);
+    Result withForcedWrite() {
+      return new Result(
+          fields, true, conflicts, laterEditsInSameUnit, boundToPassword, boundToSettings);
     }
 
     /** Returns a fixed text, to keep the fields' values out of logs and error messages. */
@@ -118,7 +119,7 @@ public final class FieldMerge {
     }
   }
 
-  private FieldMerge(Fields rules, JsonObject from, JsonObject to, JsonObject now) {
+  private FieldMerge(FieldRules rules, JsonObject from, JsonObject to, JsonObject now) {
     this.rules = rules;
     // A record from before Vault 1.2 has only the deprecated field names until it is written again.
     // So if any state has the current names, convert all three states to them.
@@ -136,14 +137,14 @@ public final class FieldMerge {
    *     fields that are tied to them, such as a username or URL
    */
   public static Result of(
-      Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
+      FieldRules rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
     return new FieldMerge(rules, from, to, now).run(oldCredentials).result(from, now);
   }
 
   /** Merges three states of the settings of an entity or group. */
-  static Result ofIdentity(Fields rules, JsonObject from, JsonObject to, JsonObject now) {
+  static Result ofIdentity(FieldRules rules, JsonObject from, JsonObject to, JsonObject now) {
     FieldMerge merge = new FieldMerge(rules, from, to, now);
-    merge.vaultPolicies = "policies";
+    merge.vaultPoliciesField = "policies";
     return merge.run(false).result(from, now);
   }
 
@@ -152,8 +153,8 @@ public final class FieldMerge {
    * {@link #of}, it reverts the item's policies only if it can also revert the settings that say
    * who may log in.
    */
-  static Result ofLogin(
-      Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
+  static Result ofAuthItem(
+      FieldRules rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
     FieldMerge merge = new FieldMerge(rules, from, to, now).run(oldCredentials);
     merge.keepPoliciesWithSettings();
     return merge.result(from, now);
@@ -174,21 +175,21 @@ public final class FieldMerge {
     Set<String> goingBack = new HashSet<>(oldCredentials ? rules.credentials() : Set.of());
     List<String> erased = new ArrayList<>(rules.erasedPasswords(from, to));
     erased.retainAll(rules.erasedPasswords(from, now));
-    for (Fields.Account account : rules.accounts()) {
-      List<String> changed = rules.differing(account.others(), from, to);
-      boolean hasOtherPassword = differ(account.password(), from, to);
+    for (FieldRules.Account account : rules.accounts()) {
+      List<String> changed = rules.differingFields(account.fieldsBoundToPassword(), from, to);
+      boolean hasOtherPassword = differ(account.passwordFields(), from, to);
       if (oldCredentials && (hasOtherPassword || !changed.isEmpty())) {
-        goingBack.addAll(account.others());
+        goingBack.addAll(account.fieldsBoundToPassword());
       } else {
-        account.password().forEach(goingBack::remove);
-        if (hasOtherPassword || differ(account.password(), to, now)) {
-          settled.addAll(account.others());
-          boundToPassword.addAll(rules.differing(changed, from, now));
+        account.passwordFields().forEach(goingBack::remove);
+        if (hasOtherPassword || differ(account.passwordFields(), to, now)) {
+          settled.addAll(account.fieldsBoundToPassword());
+          boundToPassword.addAll(rules.differingFields(changed, from, now));
         }
       }
     }
     goingBack.addAll(erased);
-    Fields.copy(goingBack, from, merged);
+    FieldRules.copyFields(goingBack, from, merged);
     settled.addAll(goingBack);
     return settled;
   }
@@ -202,7 +203,7 @@ public final class FieldMerge {
     for (String field : all) {
       if (POLICIES.contains(field) && isAlwaysList(field)) {
         mergeElements(field);
-      } else if (ALONE.matcher(field).matches()) {
+      } else if (INDEPENDENT_FIELDS.matcher(field).matches()) {
         mergeAsOne(List.of(field));
       } else {
         others.add(field);
@@ -212,17 +213,18 @@ public final class FieldMerge {
   }
 
   private void mergeAsOne(List<String> fields) {
-    List<String> stillChanged = rules.differing(rules.differing(fields, from, to), from, now);
+    List<String> stillChanged =
+        rules.differingFields(rules.differingFields(fields, from, to), from, now);
     if (stillChanged.isEmpty()) {
       return;
     }
     if (differ(fields, to, now)) {
       conflicts.addAll(stillChanged);
-      rules.differing(fields, to, now).stream()
+      rules.differingFields(fields, to, now).stream()
           .filter(field -> !stillChanged.contains(field))
           .forEach(editedBeside::add);
     } else {
-      Fields.copy(stillChanged, from, merged);
+      FieldRules.copyFields(stillChanged, from, merged);
     }
   }
 
@@ -231,16 +233,16 @@ public final class FieldMerge {
    */
   private void mergeElements(String field) {
     List<String> old = Json.texts(from, field);
-    List<String> damaged = Json.texts(to, field);
+    List<String> afterIncident = Json.texts(to, field);
     Set<String> elements = new LinkedHashSet<>(Json.texts(now, field));
-    elements.removeIf(element -> damaged.contains(element) && !old.contains(element));
-    old.stream().filter(element -> !damaged.contains(element)).forEach(elements::add);
-    if (field.equals(vaultPolicies)) {
+    elements.removeIf(element -> afterIncident.contains(element) && !old.contains(element));
+    old.stream().filter(element -> !afterIncident.contains(element)).forEach(elements::add);
+    if (field.equals(vaultPoliciesField)) {
       // A write can change a name's case, as one through the deprecated field does. So drop every
       // spelling of what the incident attached, and of what was detached after it.
-      Set<PolicyName> attached = PolicyName.allOf(damaged);
+      Set<PolicyName> attached = PolicyName.allOf(afterIncident);
       attached.removeAll(PolicyName.allOf(old));
-      Set<PolicyName> detached = PolicyName.allOf(damaged);
+      Set<PolicyName> detached = PolicyName.allOf(afterIncident);
       detached.removeAll(PolicyName.allOf(Json.texts(now, field)));
       elements.removeIf(element ->
           attached.contains(new PolicyName(element)) || detached.contains(new PolicyName(element)));
@@ -251,7 +253,7 @@ public final class FieldMerge {
     if (elements.equals(Set.copyOf(old))) {
       // Copy the old list with its original order, because Terraform would report a different order
       // as drift.
-      Fields.copy(List.of(field), from, merged);
+      FieldRules.copyFields(List.of(field), from, merged);
     } else {
       JsonArray list = new JsonArray();
       elements.forEach(list::add);
@@ -265,15 +267,16 @@ public final class FieldMerge {
    * access.
    */
   private void keepPoliciesWithSettings() {
-    List<String> policies = rules.differing(POLICIES, merged, now);
+    List<String> policies = rules.differingFields(POLICIES, merged, now);
     if (!policies.isEmpty()) {
-      rules.differing(from, merged).stream()
-          .filter(field -> !POLICIES.contains(field) && !ALONE.matcher(field).matches())
+      rules.differingFields(from, merged).stream()
+          .filter(
+              field -> !POLICIES.contains(field) && !INDEPENDENT_FIELDS.matcher(field).matches())
           .filter(field -> !rules.credentials().contains(field))
           .forEach(boundToSettings::add);
     }
     if (!boundToSettings.isEmpty()) {
-      Fields.copy(policies, now, merged);
+      FieldRules.copyFields(policies, now, merged);
     }
   }
 
@@ -284,8 +287,8 @@ public final class FieldMerge {
       if (limit > 0
           && Json.wholeNumber(merged, lifetime).orElse(0L) > limit
           && differ(both, from, merged)) {
-        conflicts.addAll(rules.differing(both, merged, now));
-        Fields.copy(both, now, merged);
+        conflicts.addAll(rules.differingFields(both, merged, now));
+        FieldRules.copyFields(both, now, merged);
       }
     });
   }
@@ -300,7 +303,7 @@ public final class FieldMerge {
     FORMER_NAMES.forEach((name, formerNames) -> {
       for (String former : formerNames) {
         JsonElement value = fields.remove(former);
-        if (Fields.isSet(value) && !Fields.isSet(fields.get(name))) {
+        if (FieldRules.isSet(value) && !FieldRules.isSet(fields.get(name))) {
           fields.add(name, value);
         }
       }
@@ -311,13 +314,13 @@ public final class FieldMerge {
   private Result result(JsonObject storedFrom, JsonObject storedNow) {
     Set<String> all = new TreeSet<>(merged.keySet());
     all.addAll(now.keySet());
-    List<String> changed = rules.differing(all, merged, now);
+    List<String> changed = rules.differingFields(all, merged, now);
     JsonObject fields = storedNow.deepCopy();
-    Fields.copy(changed, merged, fields);
+    FieldRules.copyFields(changed, merged, fields);
     for (String name : changed) {
       for (String former : FORMER_NAMES.getOrDefault(name, List.of())) {
         fields.remove(former);
-        if (Fields.isSet(storedFrom.get(former))) {
+        if (FieldRules.isSet(storedFrom.get(former))) {
           fields.add(former, merged.get(name));
         }
       }
@@ -340,10 +343,11 @@ public final class FieldMerge {
   }
 
   private boolean isAlwaysList(String field) {
-    return Stream.of(from, to, now).allMatch(state -> Fields.isList(rules.valueOf(state, field)));
+    return Stream.of(from, to, now)
+        .allMatch(state -> FieldRules.isList(rules.valueOf(state, field)));
   }
 
   private boolean differ(List<String> fields, JsonObject one, JsonObject other) {
-    return !rules.differing(fields, one, other).isEmpty();
+    return !rules.differingFields(fields, one, other).isEmpty();
   }
 }

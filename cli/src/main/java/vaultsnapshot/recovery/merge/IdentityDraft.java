@@ -21,19 +21,19 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * after it and now, and the changes that the merge has decided on so far.
  */
 final class IdentityDraft {
-  final IdentityStore from;
-  final IdentityStore to;
+  final IdentityStore before;
+  final IdentityStore after;
   final IdentityStore now;
-  final IdentityScope scope;
+  final IdentityMergeOptions options;
 
   /**
    * Maps the ID of each deleted entity or group to the ID of an exact copy that was created since,
    * and that the merge accepts in its place.
    */
-  private final Map<String, String> copies;
+  private final Map<String, String> recreatedIds;
 
-  private final Set<String> copyIds;
-  private final Set<String> withFailures = new HashSet<>();
+  private final Set<String> idsOfRecreated;
+  private final Set<String> idsWithFailures = new HashSet<>();
   private final MountState mount;
 
   /**
@@ -51,8 +51,8 @@ final class IdentityDraft {
   /** The members and parents that each group regains under new IDs, by the group's ID. */
   private final Map<String, Set<String>> relinked = new HashMap<>();
 
-  private final Set<String> withOldMfaSecrets = new HashSet<>();
-  private final Set<Leftover> leftovers = new LinkedHashSet<>();
+  private final Set<String> idsWithOldMfaSecrets = new HashSet<>();
+  private final Set<UnrevertedChange> unreverted = new LinkedHashSet<>();
 
   /**
    * Creates a draft without changes. Where a deleted entity or group has a recreated copy, the
@@ -60,27 +60,32 @@ final class IdentityDraft {
    * compare IDs.
    */
   IdentityDraft(
-      ThreeStates states, MountState mount, IdentityScope scope, Map<String, String> copies) {
+      ThreeStates states,
+      MountState mount,
+      IdentityMergeOptions options,
+      Map<String, String> recreatedIds) {
     this.mount = mount;
-    this.scope = scope;
-    this.copies = copies;
-    this.copyIds = Set.copyOf(copies.values());
-    this.from = withCopies(states.from.identitiesIn(mount.folder()), copies);
-    this.to = withCopies(states.to.identitiesIn(mount.folder()), copies);
-    this.now = states.now.identitiesIn(mount.folder());
+    this.options = options;
+    this.recreatedIds = recreatedIds;
+    this.idsOfRecreated = Set.copyOf(recreatedIds.values());
+    this.before = withRecreatedIds(states.before.identitiesIn(mount.storagePrefix()), recreatedIds);
+    this.after = withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()), recreatedIds);
+    this.now = states.now.identitiesIn(mount.storagePrefix());
   }
 
   /**
    * Replaces the IDs of a store's identities with those of their recreations. The ID of an identity
    * that the store lacks isn't replaced: a group that still lists it has no link to the recreation.
    */
-  private static IdentityStore withCopies(IdentityStore store, Map<String, String> copies) {
-    UnaryOperator<String> ids = id -> store.get(id).isPresent() ? copies.getOrDefault(id, id) : id;
-    return copies.isEmpty() ? store : store.map(each -> each.withIds(ids));
+  private static IdentityStore withRecreatedIds(
+      IdentityStore store, Map<String, String> recreatedIds) {
+    UnaryOperator<String> ids =
+        id -> store.get(id).isPresent() ? recreatedIds.getOrDefault(id, id) : id;
+    return recreatedIds.isEmpty() ? store : store.map(each -> each.withIds(ids));
   }
 
-  boolean isCopy(String id) {
-    return copyIds.contains(id);
+  boolean isRecreated(String id) {
+    return idsOfRecreated.contains(id);
   }
 
   /**
@@ -88,7 +93,7 @@ final class IdentityDraft {
    * entity or group, if any, that has this name after the merge.
    */
   Optional<Identity> namesakeOf(String id) {
-    Identity old = from.get(id).orElseThrow();
+    Identity old = before.get(id).orElseThrow();
     return now.namesakeOf(old)
         .flatMap(other -> get(other.id()))
         .filter(other -> other.nameKey().equals(old.nameKey()));
@@ -119,9 +124,11 @@ final class IdentityDraft {
    * Makes sure that a recovered membership is written. Vault can leave a deleted ID in a group,
    * which then seems to need no write, although the API recreates the other side with a new ID.
    */
-  void relink(Membership link) {
-    if (!scope.givesOldIds() && now.get(link.other()).isEmpty()) {
-      relinked.computeIfAbsent(link.holder(), _ -> new HashSet<>()).add(link.other());
+  void forceMembershipWrite(Membership link) {
+    if (!options.keepsOriginalIds() && now.get(link.referencedId()).isEmpty()) {
+      relinked
+          .computeIfAbsent(link.storingGroupId(), _ -> new HashSet<>())
+          .add(link.referencedId());
     }
   }
 
@@ -145,7 +152,7 @@ final class IdentityDraft {
   /** Discards the merge's changes to an entity or group. */
   void reset(String id) {
     changed.remove(id);
-    withOldMfaSecrets.remove(id);
+    idsWithOldMfaSecrets.remove(id);
   }
 
   boolean isRemoved(String id) {
@@ -153,16 +160,17 @@ final class IdentityDraft {
   }
 
   void giveOldMfaSecrets(String id) {
-    withOldMfaSecrets.add(id);
+    idsWithOldMfaSecrets.add(id);
   }
 
   boolean wasDeleted(String id) {
-    return from.get(id).isPresent() && to.get(id).isEmpty();
+    return before.get(id).isPresent() && after.get(id).isEmpty();
   }
 
   ItemRef refOf(String id) {
-    Identity first = from.get(id).or(() -> to.get(id)).or(() -> now.get(id)).orElseThrow();
-    return ItemRef.of(id, pathOf(first.path())).alsoAt(to.get(id).map(each -> pathOf(each.path())));
+    Identity first = before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
+    return ItemRef.of(id, pathOf(first.path()))
+        .withAlternativePath(after.get(id).map(each -> pathOf(each.path())));
   }
 
   FullPath pathOf(String name) {
@@ -180,20 +188,20 @@ final class IdentityDraft {
         .text();
   }
 
-  void leave(String id, MergeSkipReason reason, List<String> details) {
-    Leftover leftover = new Leftover(refOf(id), reason, details);
-    leftovers.add(leftover);
-    if (leftover.isFailure()) {
-      withFailures.add(id);
+  void reportUnreverted(String id, MergeSkipReason reason, List<String> details) {
+    UnrevertedChange unrevertedChange = new UnrevertedChange(refOf(id), reason, details);
+    unreverted.add(unrevertedChange);
+    if (unrevertedChange.isFailure()) {
+      idsWithFailures.add(id);
     }
   }
 
   boolean hasFailure(String id) {
-    return withFailures.contains(id);
+    return idsWithFailures.contains(id);
   }
 
   MergedIdentities result() {
-    List<Revert> wanted = new ArrayList<>();
+    List<WantedWrite> wanted = new ArrayList<>();
     changed.forEach((id, after) -> {
       Optional<Identity> before = now.get(id).map(this::withoutRelinked);
       if (before.isEmpty()
@@ -201,10 +209,14 @@ final class IdentityDraft {
           || !before.get().compareWithLater(after.get()).isSame()) {
         ItemRef item = ItemRef.of(id, refOf(replacedBy.getOrDefault(id, id)).path());
         wanted.add(
-            new Revert.EntityOrGroup(item, mount, before, after, withOldMfaSecrets.contains(id)));
+            new WantedWrite.EntityOrGroup(
+                item, mount, before, after, idsWithOldMfaSecrets.contains(id)));
       }
     });
     return new MergedIdentities(
-        new Merge(wanted, List.copyOf(leftovers)), IdentityStore.of(all()), copies, replacedBy);
+        new MergeResult(wanted, List.copyOf(unreverted)),
+        IdentityStore.of(all()),
+        recreatedIds,
+        replacedBy);
   }
 }

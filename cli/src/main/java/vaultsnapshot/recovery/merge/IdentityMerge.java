@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
  */
 public final class IdentityMerge {
-  private static final Fields RULES = Fields.ofApi().shows("policies");
+  private static final FieldRules RULES = FieldRules.ofApi().showValues("policies");
 
   /**
    * The fields of an entity that are merged as one unit. If its name can't be reverted, its
@@ -43,64 +43,68 @@ public final class IdentityMerge {
 
   /** Merges the entities and groups of one {@code identity/} mount. */
   public static MergedIdentities of(
-      ThreeStates states, MountState mount, UndoSelection selection, IdentityScope scope) {
-    return of(states, mount, selection, scope, Set.of(), Denials.NONE);
+      ThreeStates states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
+    return of(states, mount, selection, options, Set.of(), DenyingPolicies.NONE);
   }
 
   /**
    * Merges the entities and groups. An entity or group that was added stays in each group that
    * gives it a policy with a deny rule.
    *
-   * @param returning the UUIDs of the deleted auth methods that this run recovers
+   * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
    */
   static MergedIdentities of(
       ThreeStates states,
       MountState mount,
       UndoSelection selection,
-      IdentityScope scope,
-      Set<String> returning,
-      Denials denials) {
-    IdentityDraft byIds = new IdentityDraft(states, mount, scope, Map.of());
-    Map<String, String> copies = findStandingCopies(states, byIds, byIds.now, selection);
+      IdentityMergeOptions options,
+      Set<String> recoveredMountUuids,
+      DenyingPolicies denyingPolicies) {
+    IdentityDraft draftByIds = new IdentityDraft(states, mount, options, Map.of());
+    Map<String, String> recreatedIds =
+        findAcceptedRecreations(states, draftByIds, draftByIds.now, selection);
     while (true) {
       MergedIdentities merged =
-          withCopies(
+          mergeOnce(
               states,
-              new IdentityDraft(states, mount, scope, Map.copyOf(copies)),
+              new IdentityDraft(states, mount, options, Map.copyOf(recreatedIds)),
               mount,
               selection,
-              returning,
-              denials);
+              recoveredMountUuids,
+              denyingPolicies);
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
-      int before = copies.size();
-      findStandingCopies(states, byIds, merged.afterwards(), selection)
-          .forEach(copies::putIfAbsent);
-      if (copies.size() == before) {
+      int before = recreatedIds.size();
+      findAcceptedRecreations(states, draftByIds, merged.afterwards(), selection)
+          .forEach(recreatedIds::putIfAbsent);
+      if (recreatedIds.size() == before) {
         return merged;
       }
     }
   }
 
-  private static MergedIdentities withCopies(
+  private static MergedIdentities mergeOnce(
       ThreeStates states,
       IdentityDraft draft,
       MountState mount,
       UndoSelection selection,
-      Set<String> returning,
-      Denials denials) {
+      Set<String> recoveredMountUuids,
+      DenyingPolicies denyingPolicies) {
     if (states.now.hasNamespaceOf(mount)) {
       new IdentityMerge(draft, selection, states.mode).run();
       new MembershipMerge(
-              draft, selection, states.mode, policy -> denials.include(mount.mount(), policy))
+              draft,
+              selection,
+              states.mode,
+              policy -> denyingPolicies.contains(mount.mount(), policy))
           .run();
-      new AliasMerge(draft, selection, states, returning).run();
+      new AliasMerge(draft, selection, states, recoveredMountUuids).run();
     } else {
-      draft.from.all().stream()
+      draft.before.all().stream()
           .map(Identity::id)
           .filter(id -> selection.wants(draft.refOf(id)))
-          .forEach(id -> draft.leave(id, MergeSkipReason.NAMESPACE_DELETED, List.of()));
+          .forEach(id -> draft.reportUnreverted(id, MergeSkipReason.NAMESPACE_DELETED, List.of()));
     }
     return draft.result();
   }
@@ -110,38 +114,41 @@ public final class IdentityMerge {
    * in their place. No copy is accepted for an original that the user has excluded, or that will be
    * recovered with its own ID.
    */
-  private static Map<String, String> findStandingCopies(
-      ThreeStates states, IdentityDraft byIds, IdentityStore current, UndoSelection selection) {
-    IdentityScope scope = byIds.scope;
+  private static Map<String, String> findAcceptedRecreations(
+      ThreeStates states,
+      IdentityDraft draftByIds,
+      IdentityStore current,
+      UndoSelection selection) {
+    IdentityMergeOptions options = draftByIds.options;
     Set<String> methods =
-        states.now.workingMounts().stream()
+        states.now.mountsNotBeingDisabled().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
-    Map<String, String> copies =
+    Map<String, String> recreatedIds =
         new HashMap<>(
             RecreatedIdentities.find(
-                byIds.from, current, scope, alias -> methods.contains(alias.accessor())));
-    copies
+                draftByIds.before, current, options, alias -> methods.contains(alias.accessor())));
+    recreatedIds
         .entrySet()
-        .removeIf(copy -> {
-          ItemRef original = byIds.refOf(copy.getKey());
+        .removeIf(recreated -> {
+          ItemRef original = draftByIds.refOf(recreated.getKey());
           // If the original and the supposed copy both existed right after the incident, they are
           // distinct identities.
           return selection.excludes(original)
-              || (byIds.wasDeleted(original.id())
-                  ? scope.replacesNamesakes() && selection.wants(original)
-                  : byIds.to.get(copy.getValue()).isPresent());
+              || (draftByIds.wasDeleted(original.id())
+                  ? options.replacesNamesakes() && selection.wants(original)
+                  : draftByIds.after.get(recreated.getValue()).isPresent());
         });
-    return copies;
+    return recreatedIds;
   }
 
   private void run() {
-    for (Identity old : draft.from.all()) {
+    for (Identity old : draft.before.all()) {
       if (!selection.wants(draft.refOf(old.id()))) {
         continue;
       }
-      Optional<Identity> after = draft.to.get(old.id());
-      if (after.isPresent() && draft.scope.overwrites()) {
+      Optional<Identity> after = draft.after.get(old.id());
+      if (after.isPresent() && draft.options.overwrites()) {
         revertEdit(old, after.get());
       } else if (after.isEmpty() && draft.now.get(old.id()).isEmpty()) {
         revertDeletion(old);
@@ -152,26 +159,27 @@ public final class IdentityMerge {
 
   private void revertEdit(Identity old, Identity after) {
     Optional<Identity> now = draft.now.get(old.id());
-    boolean hasOtherSettings = !RULES.differing(old.settings(), after.settings()).isEmpty();
+    boolean hasOtherSettings = !RULES.differingFields(old.settings(), after.settings()).isEmpty();
     if (now.isEmpty()) {
       if (hasOtherSettings || !linksAfterIncident(old).equals(linksAfterIncident(after))) {
-        draft.leave(old.id(), MergeSkipReason.DELETED_LATER, List.of());
+        draft.reportUnreverted(old.id(), MergeSkipReason.DELETED_LATER, List.of());
       }
       return;
     }
     if (hasOtherSettings) {
       FieldMerge.Result result =
           FieldMerge.ofIdentity(RULES, old.settings(), after.settings(), now.get().settings());
-      if (result.writes()) {
+      if (result.needsWrite()) {
         draft.put(now.get().withSettings(result.fields(), old));
       }
       if (!result.conflicts().isEmpty()) {
-        draft.leave(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
+        draft.reportUnreverted(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
       }
     }
-    if (old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
+    if (old.hasMfaSecretsMissingFrom(after) && old.hasMfaSecretsMissingFrom(now.get())) {
       mergeMfaSecrets(
-          old, after.hasLostMfaSecretsIn(now.get()) || now.get().hasLostMfaSecretsIn(after));
+          old,
+          after.hasMfaSecretsMissingFrom(now.get()) || now.get().hasMfaSecretsMissingFrom(after));
     }
   }
 
@@ -182,14 +190,14 @@ public final class IdentityMerge {
    */
   private Set<Membership> linksAfterIncident(Identity group) {
     return Membership.storedIn(group)
-        .filter(link -> draft.to.get(link.other()).isPresent())
+        .filter(link -> draft.after.get(link.referencedId()).isPresent())
         .collect(Collectors.toSet());
   }
 
   private void mergeMfaSecrets(Identity old, boolean haveChangedSince) {
     if (!mode.mayReplaceCredentials(haveChangedSince)
         || !selection.wantsOldCredentials(draft.refOf(old.id()))) {
-      draft.leave(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
+      draft.reportUnreverted(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
     }
     draft.giveOldMfaSecrets(old.id());
@@ -204,11 +212,11 @@ public final class IdentityMerge {
   }
 
   private void revertDeletion(Identity old) {
-    Optional<Identity> successor = draft.to.namesakeOf(old).filter(this::isNew);
+    Optional<Identity> namesakeAfterIncident = draft.after.namesakeOf(old).filter(this::isNew);
     Optional<Identity> namesake = draft.now.namesakeOf(old).filter(this::isNew);
-    Optional<MergeSkipReason> conflict = findConflict(successor, namesake);
+    Optional<MergeSkipReason> conflict = findConflict(namesakeAfterIncident, namesake);
     if (conflict.isPresent()) {
-      draft.leave(old.id(), conflict.get(), List.of());
+      draft.reportUnreverted(old.id(), conflict.get(), List.of());
       return;
     }
     if (namesake.isPresent() && selection.excludes(draft.refOf(namesake.get().id()))) {
@@ -220,14 +228,14 @@ public final class IdentityMerge {
   }
 
   private Optional<MergeSkipReason> findConflict(
-      Optional<Identity> successor, Optional<Identity> namesake) {
+      Optional<Identity> namesakeAfterIncident, Optional<Identity> namesake) {
     if (namesake.isEmpty()) {
-      return successor
+      return namesakeAfterIncident
           .filter(then -> draft.now.get(then.id()).isEmpty())
           .map(_ -> MergeSkipReason.DELETED_LATER);
     }
-    if (!draft.scope.replacesNamesakes()
-        || !successor.map(Identity::id).equals(namesake.map(Identity::id))) {
+    if (!draft.options.replacesNamesakes()
+        || !namesakeAfterIncident.map(Identity::id).equals(namesake.map(Identity::id))) {
       return Optional.of(MergeSkipReason.CREATED_AGAIN);
     }
     return namesake
@@ -236,7 +244,7 @@ public final class IdentityMerge {
   }
 
   private boolean isNew(Identity identity) {
-    return draft.from.get(identity.id()).isEmpty();
+    return draft.before.get(identity.id()).isEmpty();
   }
 
   /**
@@ -244,19 +252,19 @@ public final class IdentityMerge {
    * the incident.
    */
   static boolean isEditedLater(IdentityDraft draft, String id) {
-    Identity after = draft.to.get(id).orElseThrow();
+    Identity after = draft.after.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
     // Ignore the members and groups that have been deleted since, because deleting them isn't an
     // edit of this entity or group.
-    Set<String> linked = new HashSet<>(linkedIds(draft.to, after));
+    Set<String> linked = new HashSet<>(linkedIds(draft.after, after));
     linked.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
-    boolean hasEnrolled = now.hasLostMfaSecretsIn(after);
+    boolean hasEnrolled = now.hasMfaSecretsMissingFrom(after);
     return !after
             .withMembers(List.of())
             .withParents(List.of())
             .compareWithLater(now.withMembers(List.of()).withParents(List.of()))
-            .settings()
+            .nonCredentialChanges()
             .isEmpty()
         || hasEnrolled
         || !linked.equals(linkedIds(draft.now, now));
@@ -302,9 +310,10 @@ public final class IdentityMerge {
       draft.reset(merged.id());
     } else {
       JsonObject settings = merged.settings();
-      Fields.copy(NAME_AND_DISABLED, now.get().settings(), settings);
+      FieldRules.copyFields(NAME_AND_DISABLED, now.get().settings(), settings);
       draft.put(merged.withSettings(settings, now.get()));
     }
-    draft.leave(merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(holder.id())));
+    draft.reportUnreverted(
+        merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(holder.id())));
   }
 }

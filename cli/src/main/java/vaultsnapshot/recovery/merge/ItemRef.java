@@ -24,7 +24,7 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return of(part.id(), new FullPath(part.path()));
   }
 
-  ItemRef alsoAt(FullPath other) {
+  ItemRef withAlternativePath(FullPath other) {
     return other.equals(path)
         ? this
         : new ItemRef(id, path, Stream.concat(otherPaths.stream(), Stream.of(other)).toList());
@@ -34,8 +34,8 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
    * Returns this reference with one more path that selects the item, such as its path after the
    * incident. An empty argument adds nothing.
    */
-  ItemRef alsoAt(Optional<FullPath> other) {
-    return other.map(this::alsoAt).orElse(this);
+  ItemRef withAlternativePath(Optional<FullPath> other) {
+    return other.map(this::withAlternativePath).orElse(this);
   }
 
   Stream<FullPath> paths() {

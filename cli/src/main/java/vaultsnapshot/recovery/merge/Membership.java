@@ -33,7 +33,7 @@ public record Membership(String group, String member, boolean isNested) {
   static Set<Membership> allIn(IdentityStore store) {
     return store.all().stream()
         .flatMap(Membership::storedIn)
-        .filter(link -> store.get(link.other()).isPresent())
+        .filter(link -> store.get(link.referencedId()).isPresent())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
@@ -49,7 +49,7 @@ public record Membership(String group, String member, boolean isNested) {
    * Returns the ID of the group in which Vault stores this membership: the member if it is a
    * subgroup, and otherwise the containing group.
    */
-  public String holder() {
+  public String storingGroupId() {
     return isNested ? member : group;
   }
 
@@ -57,7 +57,7 @@ public record Membership(String group, String member, boolean isNested) {
    * Returns the ID of the side that doesn't store this membership: the parent group of a subgroup,
    * or the member entity.
    */
-  public String other() {
+  public String referencedId() {
     return isNested ? group : member;
   }
 

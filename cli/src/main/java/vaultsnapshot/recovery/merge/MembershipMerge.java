@@ -45,7 +45,7 @@ final class MembershipMerge {
    * the items that its run created, which can grant access. So a membership that imposes a deny
    * rule must stay.
    */
-  private final List<Membership> ofAdded = new ArrayList<>();
+  private final List<Membership> removedLinksOfNewIdentities = new ArrayList<>();
 
   MembershipMerge(
       IdentityDraft draft,
@@ -60,12 +60,12 @@ final class MembershipMerge {
   }
 
   void run() {
-    Set<Membership> from = Membership.allIn(draft.from);
-    Set<Membership> to = Membership.allIn(draft.to);
+    Set<Membership> from = Membership.allIn(draft.before);
+    Set<Membership> to = Membership.allIn(draft.after);
     Set<Membership> now = new LinkedHashSet<>(staying);
     forgetDeletedParents();
     for (Membership link : now) {
-      if (draft.scope.overwrites() && to.contains(link) && !from.contains(link)) {
+      if (draft.options.overwrites() && to.contains(link) && !from.contains(link)) {
         revertAddition(link);
       }
     }
@@ -99,28 +99,28 @@ final class MembershipMerge {
 
   /** Removes a membership that the incident has added. */
   private void revertAddition(Membership link) {
-    boolean hasOldGroup = draft.from.get(link.group()).isPresent();
-    boolean hasOldHolder = draft.from.get(link.holder()).isPresent();
+    boolean hasOldGroup = draft.before.get(link.group()).isPresent();
+    boolean hasOldHolder = draft.before.get(link.storingGroupId()).isPresent();
     // A group that the incident has added is kept, so its member entities stay in it.
-    boolean staysAsAdded = !hasOldGroup && !hasOldHolder && !endsWithRemoval(link);
-    if (staysAsAdded || draft.isRemoved(link.holder())) {
+    boolean staysAsAdded = !hasOldGroup && !hasOldHolder && !isDroppedWithRemovedIdentity(link);
+    if (staysAsAdded || draft.isRemoved(link.storingGroupId())) {
       return;
     }
     boolean isChosen =
-        wants(link.holder())
+        wants(link.storingGroupId())
             || (hasOldGroup && wants(link.group()))
-            || draft.isRemoved(link.other());
-    if (!isChosen || selection.excludes(draft.refOf(link.holder()))) {
+            || draft.isRemoved(link.referencedId());
+    if (!isChosen || selection.excludes(draft.refOf(link.storingGroupId()))) {
       return;
     }
-    if (forbids(link.other())) {
-      leaveOut(link.holder(), link.other());
+    if (isExcludedOrUnwritable(link.referencedId())) {
+      leaveOut(link.storingGroupId(), link.referencedId());
     } else {
-      linksOf(link).remove(link.other());
+      linksOf(link).remove(link.referencedId());
       staying.remove(link);
-      if (!draft.isRemoved(link.other())
+      if (!draft.isRemoved(link.referencedId())
           && (isAddedAndKept(link.member()) || isAddedAndKept(link.group()))) {
-        ofAdded.add(link);
+        removedLinksOfNewIdentities.add(link);
       }
     }
   }
@@ -130,16 +130,16 @@ final class MembershipMerge {
    * the identity that it refers to. A subgroup never leaves a parent with a denying policy, so that
    * membership stays, and the plan refuses to remove the parent.
    */
-  private boolean endsWithRemoval(Membership link) {
-    return mode.revertsRun()
-        && draft.isRemoved(link.other())
+  private boolean isDroppedWithRemovedIdentity(Membership link) {
+    return mode.revertsEarlierRun()
+        && draft.isRemoved(link.referencedId())
         && (!link.isNested()
             || draft.now.policiesOfGroups(draft.now.get(link.group()).stream().toList()).stream()
                 .noneMatch(isDenyingPolicy));
   }
 
   private boolean isAddedAndKept(String id) {
-    return draft.from.get(id).isEmpty() && !draft.isRemoved(id);
+    return draft.before.get(id).isEmpty() && !draft.isRemoved(id);
   }
 
   /**
@@ -149,7 +149,7 @@ final class MembershipMerge {
   private void keepDenials() {
     boolean keptAny;
     do {
-      keptAny = ofAdded.removeIf(this::keepIfDenying);
+      keptAny = removedLinksOfNewIdentities.removeIf(this::keepIfDenying);
     } while (keptAny);
   }
 
@@ -167,8 +167,8 @@ final class MembershipMerge {
     if (!denies || isInside(link.group(), link.member())) {
       return false;
     }
-    linksOf(link).add(link.other());
-    draft.leave(
+    linksOf(link).add(link.referencedId());
+    draft.reportUnreverted(
         link.member(),
         MergeSkipReason.KEPT_IN_DENYING_GROUP,
         List.of(draft.refOf(link.group()).path().text()));
@@ -180,37 +180,43 @@ final class MembershipMerge {
    * entity or group that is being recovered.
    */
   private void revertRemoval(Membership link) {
-    boolean isOfHolder = isChosenAndExists(link.holder());
-    String own = isOfHolder ? link.holder() : link.other();
-    String end = isOfHolder ? link.other() : link.holder();
-    if (!isChosenAndExists(own)) {
+    boolean isOfHolder = isChosenAndExists(link.storingGroupId());
+    String selectedId = isOfHolder ? link.storingGroupId() : link.referencedId();
+    String oppositeId = isOfHolder ? link.referencedId() : link.storingGroupId();
+    if (!isChosenAndExists(selectedId)) {
       return;
     }
     // A subgroup's membership also counts as part of the parent group. Vault stores it in the
     // subgroup, but the API shows and edits it on the parent.
     boolean isPartOfOwn = isOfHolder || link.isNested();
     boolean isAsked =
-        (isPartOfOwn && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
+        (isPartOfOwn && draft.options.overwrites())
+            || impliesLinks(selectedId)
+            || impliesLinks(oppositeId);
     // If the other side of the membership is gone, look for a different entity or group with its
     // name. Skip this if that side has a conflict of its own, which already explains the missing
     // membership.
     Optional<Identity> namesake =
-        draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
+        draft.get(oppositeId).isPresent()
+                || isExcludedOrUnwritable(oppositeId)
+                || draft.hasFailure(oppositeId)
             ? Optional.empty()
-            : draft.namesakeOf(end);
+            : draft.namesakeOf(oppositeId);
     if (namesake.isPresent()) {
-      leaveToNamesake(own, link.withIds(Map.of(end, namesake.get().id())));
-    } else if (draft.get(end).isEmpty() || forbids(end)) {
-      if (isPartOfOwn || impliesLinks(own)) {
-        leaveOut(own, end);
+      reportNamesake(selectedId, link.withIds(Map.of(oppositeId, namesake.get().id())));
+    } else if (draft.get(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
+      if (isPartOfOwn || impliesLinks(selectedId)) {
+        leaveOut(selectedId, oppositeId);
       }
     } else if (isAsked && link.isNested() && isInside(link.group(), link.member())) {
-      draft.leave(link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
+      draft.reportUnreverted(
+          link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
     } else if (isAsked) {
-      linksOf(link).add(link.other());
-      draft.relink(link);
-      if (draft.isCopy(end)) {
-        draft.leave(own, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(end)));
+      linksOf(link).add(link.referencedId());
+      draft.forceMembershipWrite(link);
+      if (draft.isRecreated(oppositeId)) {
+        draft.reportUnreverted(
+            selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
       }
     }
   }
@@ -221,7 +227,8 @@ final class MembershipMerge {
    * interrupted run may have left without its memberships.
    */
   private boolean impliesLinks(String id) {
-    return wants(id) && (draft.wasDeleted(id) || (draft.isCopy(id) && draft.scope.overwrites()));
+    return wants(id)
+        && (draft.wasDeleted(id) || (draft.isRecreated(id) && draft.options.overwrites()));
   }
 
   private boolean isChosenAndExists(String id) {
@@ -232,11 +239,11 @@ final class MembershipMerge {
    * Reports a membership whose group or member was replaced by a different one with the same name,
    * because only the user can decide whether it still applies.
    */
-  private void leaveToNamesake(String own, Membership link) {
+  private void reportNamesake(String selectedId, Membership link) {
     if (!staying.contains(link)) {
-      String namesake = own.equals(link.group()) ? link.member() : link.group();
-      draft.leave(
-          own,
+      String namesake = selectedId.equals(link.group()) ? link.member() : link.group();
+      draft.reportUnreverted(
+          selectedId,
           MergeSkipReason.LINK_TO_NAMESAKE,
           Stream.of(namesake, link.group(), link.member())
               .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
@@ -245,7 +252,8 @@ final class MembershipMerge {
   }
 
   private void leaveOut(String id, String otherEnd) {
-    draft.leave(id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
+    draft.reportUnreverted(
+        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
   }
 
   /** Returns whether {@code group} is {@code outer}, or a direct or indirect member of it. */
@@ -282,14 +290,15 @@ final class MembershipMerge {
         link.isNested() ? Identity::parents : Identity::members;
     return (link.isNested() ? parents : members)
         .computeIfAbsent(
-            link.holder(), id -> new LinkedHashSet<>(stored.apply(draft.get(id).orElseThrow())));
+            link.storingGroupId(),
+            id -> new LinkedHashSet<>(stored.apply(draft.get(id).orElseThrow())));
   }
 
   private boolean wants(String id) {
     return selection.wants(draft.refOf(id));
   }
 
-  private boolean forbids(String id) {
-    return selection.forbids(draft.refOf(id));
+  private boolean isExcludedOrUnwritable(String id) {
+    return selection.isExcludedOrUnwritable(draft.refOf(id));
   }
 }

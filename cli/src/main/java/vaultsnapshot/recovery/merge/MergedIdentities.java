@@ -12,22 +12,22 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * The result of merging the entities and groups of a namespace.
  *
  * @param afterwards all entities and groups as they will be after the merge's writes
- * @param copies maps the ID of each deleted entity or group to the ID of the recreated copy that is
- *     accepted in its place
+ * @param recreatedIds maps the ID of each deleted entity or group to the ID of the recreated copy
+ *     that is accepted in its place
  * @param replacedBy maps the ID of each entity or group that the merge removes to the ID of the
  *     original that replaces it
  */
 public record MergedIdentities(
-    Merge merge,
+    MergeResult mergeResult,
     IdentityStore afterwards,
-    Map<String, String> copies,
+    Map<String, String> recreatedIds,
     Map<String, String> replacedBy) {
   /**
    * Returns the ID under which an entity or group from the snapshot is merged: that of its
    * recreated copy if it has one, and otherwise its own.
    */
   public String idOf(Identity original) {
-    return copies.getOrDefault(original.id(), original.id());
+    return recreatedIds.getOrDefault(original.id(), original.id());
   }
 
   /**
@@ -38,15 +38,15 @@ public record MergedIdentities(
     return afterwards.get(idOf(original));
   }
 
-  public List<Revert.EntityOrGroup> writes() {
-    return merge.wanted().stream().map(Revert.EntityOrGroup.class::cast).toList();
+  public List<WantedWrite.EntityOrGroup> writes() {
+    return mergeResult.wantedWrites().stream().map(WantedWrite.EntityOrGroup.class::cast).toList();
   }
 
   /**
    * Returns the writes, grouped by entity or group ID. The removal of an entity or group is listed
    * under the ID of the original that replaces it.
    */
-  public Map<String, List<Revert.EntityOrGroup>> writesByOriginal() {
+  public Map<String, List<WantedWrite.EntityOrGroup>> writesByOriginal() {
     return writes().stream()
         .collect(
             Collectors.groupingBy(

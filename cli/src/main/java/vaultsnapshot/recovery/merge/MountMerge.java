@@ -20,7 +20,7 @@ public final class MountMerge {
   private final UndoSelection selection;
 
   /** The planned moves of mounts back to their old paths, by mount UUID. */
-  private final Map<String, Revert.Move> moves = new TreeMap<>();
+  private final Map<String, WantedWrite.Move> moves = new TreeMap<>();
 
   MountMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
@@ -32,17 +32,17 @@ public final class MountMerge {
    * another mount still occupies its original path. If an interrupted run leaves the mount there,
    * the next run finishes the move.
    */
-  public static NamespacedMount waiting(NamespacedMount original) {
-    return original.at(original.entry().path().replaceFirst("/$", "-undo/"));
+  public static NamespacedMount atTemporaryPath(NamespacedMount original) {
+    return original.withPath(original.entry().path().replaceFirst("/$", "-undo/"));
   }
 
-  Merge run() {
-    List<Merge> parts = new ArrayList<>();
+  MergeResult run() {
+    List<MergeResult> parts = new ArrayList<>();
     List<MountState> deleted = new ArrayList<>();
-    for (MountState old : states.from.mounts().values()) {
+    for (MountState old : states.before.mounts().values()) {
       boolean isGone =
-          states.to.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
-      if (old.mount().entry().isPermanent()) {
+          states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
+      if (old.mount().entry().existsInEveryNamespace()) {
         continue;
       }
       if (isGone && wantsAnyOf(old)) {
@@ -52,9 +52,9 @@ public final class MountMerge {
       }
     }
     parts.add(dropBlockedMoves());
-    moves.values().forEach(move -> parts.add(Merge.writing(move)));
+    moves.values().forEach(move -> parts.add(MergeResult.ofWrite(move)));
     deleted.forEach(old -> parts.add(revertDeletion(old)));
-    return Merge.join(parts.stream());
+    return MergeResult.join(parts.stream());
   }
 
   /**
@@ -64,92 +64,94 @@ public final class MountMerge {
   private boolean wantsAnyOf(MountState old) {
     ItemRef item = refOf(old);
     return selection.wants(item)
-        || (states.to.mount(old.uuid()).isEmpty()
+        || (states.after.mount(old.uuid()).isEmpty()
             && selection.wantsPartOf(old.path())
             && !selection.excludes(item));
   }
 
   private ItemRef refOf(MountState old) {
     return ItemRef.of(old.uuid(), old.path())
-        .alsoAt(states.to.mount(old.uuid()).map(MountState::path));
+        .withAlternativePath(states.after.mount(old.uuid()).map(MountState::path));
   }
 
-  private Merge mergePath(MountState old) {
+  private MergeResult mergePath(MountState old) {
     ItemRef item = refOf(old);
-    Optional<FullPath> after = states.to.mount(old.uuid()).map(MountState::path);
+    Optional<FullPath> after = states.after.mount(old.uuid()).map(MountState::path);
     Optional<MountState> now = states.now.mount(old.uuid());
     Optional<FullPath> current = now.map(MountState::path);
-    boolean isWaiting = current.equals(Optional.of(waiting(old.mount()).path()));
+    boolean isWaiting = current.equals(Optional.of(atTemporaryPath(old.mount()).path()));
     boolean wasMoved = after.filter(path -> !path.equals(old.path())).isPresent();
     if ((!wasMoved && !(isWaiting && after.isEmpty())) || current.equals(Optional.of(old.path()))) {
-      return Merge.NOTHING;
+      return MergeResult.NOTHING;
     }
     if (now.isEmpty()) {
-      return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
+      return MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
     if (!current.equals(after) && !isWaiting) {
-      return Merge.leaving(item, MergeSkipReason.EDITED_LATER, "path");
+      return MergeResult.ofUnreverted(item, MergeSkipReason.EDITED_LATER, "path");
     }
     if (!states.now.hasNamespaceOf(old)) {
-      return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
+      return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
-    moves.put(old.uuid(), new Revert.Move(item, now.get().mount(), old.mount()));
-    return Merge.NOTHING;
+    moves.put(old.uuid(), new WantedWrite.Move(item, now.get().mount(), old.mount()));
+    return MergeResult.NOTHING;
   }
 
   /**
    * Gives up each move whose target path is taken, and returns those conflicts. This repeats,
    * because a mount that can't move keeps its current path, which may block another move.
    */
-  private Merge dropBlockedMoves() {
-    for (Revert.Move move : moves.values()) {
+  private MergeResult dropBlockedMoves() {
+    for (WantedWrite.Move move : moves.values()) {
       Optional<FullPath> blocker = findBlocker(move.original(), Optional.empty());
       if (blocker.isPresent()) {
         moves.remove(move.item().id());
-        return Merge.join(
+        return MergeResult.join(
             Stream.of(
-                Merge.leaving(move.item(), MergeSkipReason.NAME_TAKEN, blocker.get().text()),
+                MergeResult.ofUnreverted(
+                    move.item(), MergeSkipReason.NAME_TAKEN, blocker.get().text()),
                 dropBlockedMoves()));
       }
     }
-    return Merge.NOTHING;
+    return MergeResult.NOTHING;
   }
 
-  private Merge revertDeletion(MountState old) {
+  private MergeResult revertDeletion(MountState old) {
     ItemRef item = refOf(old);
-    if (old.mount().entry().isHalfRemoved()) {
-      return Merge.leaving(item, MergeSkipReason.INCOMPLETE_ENGINE);
+    if (old.mount().entry().isTainted()) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.INCOMPLETE_ENGINE);
     }
     if (!states.now.hasNamespaceOf(old)) {
-      return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
+      return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
     Optional<MountState> successor =
-        mountsNear(old.path())
+        mountsOverlapping(old.path())
             .filter(other -> other.path().equals(old.path()))
-            .filter(other -> !states.from.mounts().containsKey(other.uuid()))
+            .filter(other -> !states.before.mounts().containsKey(other.uuid()))
             .findFirst();
-    if (successor.isPresent() && !givesWay(successor.get())) {
-      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
+    if (successor.isPresent() && !mayBeDisplaced(successor.get())) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     if (successor.isPresent() && hasLaterWork(successor.get())) {
       return leaveToSuccessor(item, old, successor.get());
     }
     Optional<FullPath> blocker = findBlocker(old.mount(), successor);
     if (blocker.isPresent()) {
-      return Merge.leaving(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
+      return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
     }
-    boolean waits = mountsNear(old.path()).anyMatch(other -> moves.containsKey(other.uuid()));
-    return Merge.writing(new Revert.WholeMount(item, old.mount(), successor, waits));
+    boolean waits =
+        mountsOverlapping(old.path()).anyMatch(other -> moves.containsKey(other.uuid()));
+    return MergeResult.ofWrite(new WantedWrite.WholeMount(item, old.mount(), successor, waits));
   }
 
   /**
    * Returns whether a deleted mount may take its path back from the mount that is there now. It may
    * if that mount is new and empty, or if the incident enabled it.
    */
-  private boolean givesWay(MountState successor) {
+  private boolean mayBeDisplaced(MountState successor) {
     return successor.isNewAndEmpty()
         || states
-            .to
+            .after
             .mount(successor.uuid())
             .filter(after -> after.path().equals(successor.path()))
             .isPresent();
@@ -163,9 +165,9 @@ public final class MountMerge {
     return !successor.isNewAndEmpty() && !successor.laterChanges().isEmpty();
   }
 
-  private static Merge leaveToSuccessor(ItemRef item, MountState old, MountState successor) {
+  private static MergeResult leaveToSuccessor(ItemRef item, MountState old, MountState successor) {
     boolean areBothKv = isKv(old) && isKv(successor);
-    return Merge.NOTHING.noting(
+    return MergeResult.NOTHING.withUnrevertedIfAny(
         item,
         areBothKv ? MergeSkipReason.NEW_KV_MOUNT_EDITED : MergeSkipReason.NEW_MOUNT_EDITED,
         successor.laterChanges().stream().map(FullPath::text).toList());
@@ -181,7 +183,7 @@ public final class MountMerge {
    */
   private Optional<FullPath> findBlocker(NamespacedMount original, Optional<MountState> successor) {
     Stream<FullPath> mounts =
-        mountsNear(original.path())
+        mountsOverlapping(original.path())
             .filter(other -> !moves.containsKey(other.uuid()))
             .filter(other -> !successor.equals(Optional.of(other)))
             .map(MountState::path);
@@ -192,8 +194,8 @@ public final class MountMerge {
     return Stream.concat(mounts, namespaces).sorted().findFirst();
   }
 
-  private Stream<MountState> mountsNear(FullPath path) {
+  private Stream<MountState> mountsOverlapping(FullPath path) {
     return states.now.mounts().values().stream()
-        .filter(other -> other.path().overlaps(path) && !other.mount().entry().isHalfRemoved());
+        .filter(other -> other.path().overlaps(path) && !other.mount().entry().isTainted());
   }
 }

@@ -7,16 +7,19 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /**
  * A mount in one state of the cluster: before the incident, after it, or now.
  *
- * @param folder the mount's storage prefix
+ * @param storagePrefix the mount's storage prefix
  * @param isNewAndEmpty whether the mount was enabled after the snapshot from before the incident,
  *     and contains no data
  * @param laterChanges the items that were written or deleted after the incident. They are only
  *     known for a current mount that could be moved aside
  */
 public record MountState(
-    NamespacedMount mount, String folder, boolean isNewAndEmpty, List<FullPath> laterChanges) {
-  public MountState(NamespacedMount mount, String folder, boolean isNewAndEmpty) {
-    this(mount, folder, isNewAndEmpty, List.of());
+    NamespacedMount mount,
+    String storagePrefix,
+    boolean isNewAndEmpty,
+    List<FullPath> laterChanges) {
+  public MountState(NamespacedMount mount, String storagePrefix, boolean isNewAndEmpty) {
+    this(mount, storagePrefix, isNewAndEmpty, List.of());
   }
 
   public String uuid() {
@@ -30,7 +33,8 @@ public record MountState(
   /**
    * Returns the storage prefix of the mount's namespace. A recreated namespace has a different one.
    */
-  String namespaceFolder() {
-    return folder.substring(0, folder.length() - mount.entry().folder().length());
+  String namespaceStoragePrefix() {
+    return storagePrefix.substring(
+        0, storagePrefix.length() - mount.entry().storagePrefix().length());
   }
 }

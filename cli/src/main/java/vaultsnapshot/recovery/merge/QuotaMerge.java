@@ -11,7 +11,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
@@ -24,48 +24,48 @@ final class QuotaMerge {
    * The name of a synthetic field that holds the UUID of the quota's mount. It replaces the stored
    * mount path in comparisons, so that moving the mount doesn't count as editing the quota.
    */
-  private static final String ENGINE = "path";
+  private static final String MOUNT_UUID_FIELD = "path";
 
   private static final List<String> PATH = List.of("namespace_path", "mount_path");
 
   private final ThreeStates states;
   private final UndoSelection selection;
-  private final Set<String> returning;
+  private final Set<String> recoveredMountUuids;
 
   /**
    * Creates the merge of all rate limit quotas.
    *
-   * @param returning the UUIDs of the deleted mounts that this run recovers
+   * @param recoveredMountUuids the UUIDs of the deleted mounts that this run recovers
    */
-  QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> returning) {
+  QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> recoveredMountUuids) {
     this.states = states;
     this.selection = selection;
-    this.returning = returning;
+    this.recoveredMountUuids = recoveredMountUuids;
   }
 
-  Merge run() {
-    return Merge.join(
-        states.from.items().values().stream()
-            .filter(item -> item.source().isQuota())
+  MergeResult run() {
+    return MergeResult.join(
+        states.before.items().values().stream()
+            .filter(item -> item.parsedKey().isQuota())
             .map(this::merge));
   }
 
-  private Merge merge(StoredItem old) {
-    ItemRef item = ItemRef.of(old.main().orElseThrow());
-    Optional<MountState> mount = mountAt(old, states.from);
-    Optional<JsonObject> to = fieldsIn(states.to, old);
+  private MergeResult merge(StoredItem old) {
+    ItemRef item = ItemRef.of(old.mainPart().orElseThrow());
+    Optional<MountState> mount = mountAtStoredPath(old, states.before);
+    Optional<JsonObject> to = fieldsIn(states.after, old);
     Optional<JsonObject> now = fieldsIn(states.now, old);
     JsonObject from = comparable(old, mount);
-    Fields rules = old.fieldRules();
+    FieldRules rules = old.fieldRules();
     if (!isChosen(item, mount) || isSame(rules, from, to) || isSame(rules, from, now)) {
-      return Merge.NOTHING;
+      return MergeResult.NOTHING;
     }
     if (mount.isPresent() && !existsAfterwards(mount.get().uuid())) {
       // The quota's old mount is gone. That is a conflict if the mount was disabled after the
       // incident and the quota still exists, because the quota then keeps limiting whatever the
       // incident pointed it at.
-      boolean limitsAnother = now.isPresent() && states.to.mount(mount.get().uuid()).isPresent();
-      return Merge.leaving(
+      boolean limitsAnother = now.isPresent() && states.after.mount(mount.get().uuid()).isPresent();
+      return MergeResult.ofUnreverted(
           item,
           limitsAnother ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
           mount.get().path().text());
@@ -77,18 +77,20 @@ final class QuotaMerge {
       // the original. So a missing quota doesn't count as deleted on purpose if the mount that it
       // applied to after the incident is gone.
       boolean wasDeletedLater =
-          to.filter(after -> Json.text(after, ENGINE).map(this::existsAfterwards).orElse(true))
+          to.filter(after ->
+                  Json.text(after, MOUNT_UUID_FIELD).map(this::existsAfterwards).orElse(true))
               .isPresent();
       return wasDeletedLater
-          ? Merge.leaving(item, MergeSkipReason.DELETED_LATER)
-          : Merge.writing(new Revert.Quota(item, current, old, limited));
+          ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
+          : MergeResult.ofWrite(new WantedWrite.Quota(item, current, old, limited));
     }
     if (to.isEmpty()) {
-      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
+      return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     // A quota's fields are merged as one unit, so the whole old quota is written.
     FieldMerge.Result result = FieldMerge.of(rules, from, to.get(), now.get(), false);
-    return Merge.ofFields(item, result, () -> new Revert.Quota(item, current, old, limited));
+    return MergeResult.ofFields(
+        item, result, () -> new WantedWrite.Quota(item, current, old, limited));
   }
 
   /**
@@ -98,14 +100,14 @@ final class QuotaMerge {
   private boolean isChosen(ItemRef item, Optional<MountState> mount) {
     boolean isImplied =
         mount.isPresent()
-            && states.to.mount(mount.get().uuid()).isEmpty()
+            && states.after.mount(mount.get().uuid()).isEmpty()
             && (selection.wants(ItemRef.of(mount.get().uuid(), mount.get().path()))
                 || selection.wantsPartOf(mount.get().path()));
     return selection.wants(item) || (isImplied && !selection.excludes(item));
   }
 
   private boolean existsAfterwards(String uuid) {
-    return returning.contains(uuid) || states.now.mount(uuid).isPresent();
+    return recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent();
   }
 
   private Optional<JsonObject> fieldsIn(ClusterState state, StoredItem old) {
@@ -116,7 +118,7 @@ final class QuotaMerge {
     JsonObject fields = quota.fields().deepCopy();
     if (mount.isPresent()) {
       PATH.forEach(fields::remove);
-      fields.addProperty(ENGINE, mount.get().uuid());
+      fields.addProperty(MOUNT_UUID_FIELD, mount.get().uuid());
       // Ignore "inheritable": it has no effect on a mount's quota, and its stored value depends on
       // how the quota was written.
       fields.remove("inheritable");
@@ -132,40 +134,40 @@ final class QuotaMerge {
    * memory but stores the old path, so the stored path is used only if there is no better evidence.
    */
   private Optional<MountState> mountOf(StoredItem quota, ClusterState state, StoredItem old) {
-    Optional<MountState> oldMount = mountAt(old, states.from);
+    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
     if (oldMount.isEmpty() && pathOf(quota).equals(pathOf(old))) {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
     if (state.quotaPaths().containsKey(quota.path())) {
       return liveMountOf(quota);
     }
-    boolean isAsNow =
-        states.now.item(quota.id()).filter(now -> hasSameLink(quota, now)).isPresent();
+    boolean matchesCurrentQuota =
+        states.now.item(quota.id()).filter(now -> hasSameIdAndPath(quota, now)).isPresent();
     return Stream.of(
-            liveMountOf(quota).filter(_ -> isAsNow),
-            oldMount.filter(_ -> hasSameLink(quota, old)),
-            mountAt(quota, state),
-            mountAt(quota, states.from),
+            liveMountOf(quota).filter(_ -> matchesCurrentQuota),
+            oldMount.filter(_ -> hasSameIdAndPath(quota, old)),
+            mountAtStoredPath(quota, state),
+            mountAtStoredPath(quota, states.before),
             oldMount.filter(_ -> pathOf(quota).isPresent()))
-        .flatMap(sign -> sign.flatMap(mount -> state.mount(mount.uuid())).stream())
+        .flatMap(candidate -> candidate.flatMap(mount -> state.mount(mount.uuid())).stream())
         .findFirst();
   }
 
   private Optional<MountState> liveMountOf(StoredItem quota) {
     FullPath live = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
-    return states.now.workingMounts().stream()
+    return states.now.mountsNotBeingDisabled().stream()
         .filter(mount -> mount.path().contains(live))
         .findFirst();
   }
 
-  private static boolean hasSameLink(StoredItem one, StoredItem other) {
+  private static boolean hasSameIdAndPath(StoredItem one, StoredItem other) {
     return Objects.equals(one.fields().get("id"), other.fields().get("id"))
         && pathOf(one).equals(pathOf(other));
   }
 
-  private static Optional<MountState> mountAt(StoredItem quota, ClusterState state) {
+  private static Optional<MountState> mountAtStoredPath(StoredItem quota, ClusterState state) {
     Optional<FullPath> path = pathOf(quota);
-    return state.workingMounts().stream()
+    return state.mountsNotBeingDisabled().stream()
         .filter(mount -> path.equals(Optional.of(mount.path())))
         .findFirst();
   }
@@ -176,7 +178,7 @@ final class QuotaMerge {
         .map(_ -> new FullPath(Quotas.mountPathOf(quota.fields())));
   }
 
-  private static boolean isSame(Fields rules, JsonObject one, Optional<JsonObject> other) {
-    return other.isPresent() && rules.differing(one, other.get()).isEmpty();
+  private static boolean isSame(FieldRules rules, JsonObject one, Optional<JsonObject> other) {
+    return other.isPresent() && rules.differingFields(one, other.get()).isEmpty();
   }
 }

@@ -28,17 +28,21 @@ final class RecreatedIdentities {
    *     in the comparison, because no copy can have them
    */
   static Map<String, String> find(
-      IdentityStore from, IdentityStore now, IdentityScope scope, Predicate<Alias> hasMethod) {
+      IdentityStore from,
+      IdentityStore now,
+      IdentityMergeOptions options,
+      Predicate<Alias> hasMethod) {
     Map<String, String> originals = new HashMap<>();
     for (Identity old : from.all()) {
       now.namesakeOf(old)
           .filter(other -> now.get(old.id()).isEmpty() && from.get(other.id()).isEmpty())
           .filter(other -> other.kind() == old.kind())
           .filter(other ->
-              scope.trustsNames() || likeness(old, hasMethod).equals(likeness(other, hasMethod)))
-          .ifPresent(copy -> originals.put(copy.id(), old.id()));
+              options.matchesByName()
+                  || likeness(old, hasMethod).equals(likeness(other, hasMethod)))
+          .ifPresent(recreated -> originals.put(recreated.id(), old.id()));
     }
-    if (!scope.trustsNames()) {
+    if (!options.matchesByName()) {
       dropThoseWithOtherLinks(originals, Membership.allIn(from), Membership.allIn(now));
     }
     return originals.entrySet().stream()

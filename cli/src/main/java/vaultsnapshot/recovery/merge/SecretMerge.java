@@ -20,65 +20,71 @@ final class SecretMerge {
     this.selection = selection;
   }
 
-  Merge run() {
-    return Merge.join(
-        states.from.secrets().entrySet().stream().map(old -> merge(old.getKey(), old.getValue())));
+  MergeResult run() {
+    return MergeResult.join(
+        states.before.secrets().entrySet().stream()
+            .map(old -> merge(old.getKey(), old.getValue())));
   }
 
-  private Merge merge(String id, SecretState old) {
-    MountState engine = states.from.mount(old.engine()).orElseThrow();
+  private MergeResult merge(String id, SecretState old) {
+    MountState engine = states.before.mount(old.engineUuid()).orElseThrow();
     ItemRef item =
         ItemRef.of(id, engine.path().resolve(old.name()))
-            .alsoAt(states.to.mount(old.engine()).map(after -> after.path().resolve(old.name())));
-    Optional<SecretState> to = states.to.secret(id);
+            .withAlternativePath(
+                states
+                    .after
+                    .mount(old.engineUuid())
+                    .map(after -> after.path().resolve(old.name())));
+    Optional<SecretState> to = states.after.secret(id);
     Optional<SecretState> now = states.now.secret(id);
     if (!states.isChosen(selection, engine, item)) {
-      return Merge.NOTHING;
+      return MergeResult.NOTHING;
     }
     if (old.hash().isEmpty() && old.version() > 0 && to.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered.
-      return states.hasComeBack(engine)
-          ? Merge.NOTHING
-          : Merge.leaving(item, MergeSkipReason.ALREADY_DELETED);
+      return states.isMountRecovered(engine)
+          ? MergeResult.NOTHING
+          : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
-    Merge merge = Merge.NOTHING;
+    MergeResult merge = MergeResult.NOTHING;
     if (to.isEmpty()) {
       merge = states.inMount(engine, item, current -> revertDeletion(item, current, old, now));
-    } else if (gotAnEnd(old, to.get())
-        || !SecretState.FIELDS.differing(old.fields(), to.get().fields()).isEmpty()) {
+    } else if (wasScheduledForDeletion(old, to.get())
+        || !SecretState.FIELDS.differingFields(old.fields(), to.get().fields()).isEmpty()) {
       merge =
           states.inMount(engine, item, current -> revertEdit(item, current, old, to.get(), now));
     }
     if (to.filter(after -> after.hasExpiredSince(old)).isPresent()) {
-      merge = merge.plus(List.of(new Leftover(item, MergeSkipReason.EXPIRED, List.of())));
+      merge = merge.plus(List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
     List<String> destroyed =
-        to.map(SecretState::destroyed).orElse(List.of()).stream()
+        to.map(SecretState::destroyedVersions).orElse(List.of()).stream()
             .filter(number -> Long.parseLong(number) < old.version())
-            .filter(number -> !old.destroyed().contains(number))
+            .filter(number -> !old.destroyedVersions().contains(number))
             .toList();
-    return merge.noting(item, MergeSkipReason.DESTROYED_VERSIONS, destroyed);
+    return merge.withUnrevertedIfAny(item, MergeSkipReason.DESTROYED_VERSIONS, destroyed);
   }
 
   /**
    * Merges a secret that the incident has deleted. If somebody has since written its old value
    * again, only its metadata may be left to revert.
    */
-  private static Merge revertDeletion(
+  private static MergeResult revertDeletion(
       ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
-      return Merge.writing(
-          new Revert.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
+      return MergeResult.ofWrite(
+          new WantedWrite.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, old.fields(), Json.of(), now.get().fields(), false);
     return result.conflicts().isEmpty()
-        ? Merge.ofFields(item, result, () -> write(item, engine, old, now.get(), result, false))
-        : Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
+        ? MergeResult.ofFields(
+            item, result, () -> write(item, engine, old, now.get(), result, false))
+        : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
-  private Merge revertEdit(
+  private MergeResult revertEdit(
       ItemRef item,
       NamespacedMount engine,
       SecretState old,
@@ -87,8 +93,10 @@ final class SecretMerge {
     if (now.isEmpty()) {
       // Removing a secret that the run revived leaves nothing to revert.
       boolean wasRevived =
-          states.mode.revertsRun() && old.hash().isEmpty() && to.hash().isPresent();
-      return wasRevived ? Merge.NOTHING : Merge.leaving(item, MergeSkipReason.DELETED_LATER);
+          states.mode.revertsEarlierRun() && old.hash().isEmpty() && to.hash().isPresent();
+      return wasRevived
+          ? MergeResult.NOTHING
+          : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
     JsonObject before = old.fields();
     JsonObject after = to.fields();
@@ -96,7 +104,7 @@ final class SecretMerge {
       // An added value stays, and so does an expiry.
       before.remove(FieldMerge.VALUE);
       after.remove(FieldMerge.VALUE);
-    } else if (states.mode.revertsRun()
+    } else if (states.mode.revertsEarlierRun()
         && to.version() != old.version()
         && now.get().hasExpiredSince(to)) {
       // The expiry of the run's own version isn't later work.
@@ -104,26 +112,26 @@ final class SecretMerge {
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, before, after, now.get().fields(), false);
-    if (states.mode.revertsRun() && old.hash().isEmpty() && !result.conflicts().isEmpty()) {
+    if (states.mode.revertsEarlierRun() && old.hash().isEmpty() && !result.conflicts().isEmpty()) {
       // A conflict would suggest an ordinary undo, to which this secret counts as added.
-      return (result.writes()
-              ? Merge.writing(write(item, engine, old, now.get(), result, false))
-              : Merge.NOTHING)
-          .noting(item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
+      return (result.needsWrite()
+              ? MergeResult.ofWrite(write(item, engine, old, now.get(), result, false))
+              : MergeResult.NOTHING)
+          .withUnrevertedIfAny(item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
     String version = Long.toString(old.version());
-    if (now.get().destroyed().contains(version)
-        && !to.destroyed().contains(version)
+    if (now.get().destroyedVersions().contains(version)
+        && !to.destroyedVersions().contains(version)
         && !Json.text(result.fields(), FieldMerge.VALUE).equals(now.get().hash())) {
-      return Merge.leaving(item, MergeSkipReason.DESTROYED_LATER, version);
+      return MergeResult.ofUnreverted(item, MergeSkipReason.DESTROYED_LATER, version);
     }
     boolean needsVersion =
-        gotAnEnd(old, to)
+        wasScheduledForDeletion(old, to)
             && now.get().writtenAt().equals(to.writtenAt())
             && now.get().hash().equals(to.hash());
-    return Merge.ofFields(
+    return MergeResult.ofFields(
         item,
-        needsVersion ? result.writing() : result,
+        needsVersion ? result.withForcedWrite() : result,
         () -> write(item, engine, old, now.get(), result, needsVersion));
   }
 
@@ -131,11 +139,14 @@ final class SecretMerge {
    * Returns whether the incident scheduled the deletion of the secret's current version. Vault sets
    * the deletion time when a version is written, so the merge reverts it by writing a new version.
    */
-  private static boolean gotAnEnd(SecretState old, SecretState to) {
-    return old.hash().isPresent() && !old.hasEnd() && to.hash().isPresent() && to.hasEnd();
+  private static boolean wasScheduledForDeletion(SecretState old, SecretState to) {
+    return old.hash().isPresent()
+        && !old.hasDeletionTime()
+        && to.hash().isPresent()
+        && to.hasDeletionTime();
   }
 
-  private static Revert write(
+  private static WantedWrite write(
       ItemRef item,
       NamespacedMount engine,
       SecretState old,
@@ -146,6 +157,6 @@ final class SecretMerge {
     settings.remove(FieldMerge.VALUE);
     boolean getsOldValue =
         needsVersion || !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
-    return new Revert.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
+    return new WantedWrite.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
   }
 }

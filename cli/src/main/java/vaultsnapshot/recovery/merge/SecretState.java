@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * A KV secret in one state of the cluster. It holds only hashes of the secret's value, because the
  * values of all secrets may not fit into memory.
  *
- * @param engine the UUID of the secret's engine
+ * @param engineUuid the UUID of the secret's engine
  * @param name the secret's path below the engine
  * @param hash the hash of the newest version's value, or empty if that version is deleted or there
  *     is none
@@ -26,20 +26,20 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
  * @param writtenAt when the newest version was written; empty without a version
- * @param end the newest version's deletion time, past or scheduled
- * @param destroyed the numbers of the destroyed versions
+ * @param deletionTime the newest version's deletion time, past or scheduled
+ * @param destroyedVersions the numbers of the destroyed versions
  * @param versionCount how many versions the metadata lists
  */
 public record SecretState(
-    String engine,
+    String engineUuid,
     String name,
     Optional<String> hash,
     Map<String, Integer> entryHashes,
     JsonObject settings,
     long version,
     String writtenAt,
-    Optional<Instant> end,
-    List<String> destroyed,
+    Optional<Instant> deletionTime,
+    List<String> destroyedVersions,
     int versionCount) {
 
   /**
@@ -49,8 +49,8 @@ public record SecretState(
   public static final Optional<String> UNREAD = Optional.of("unread");
 
   /** The rules for comparing the settings and the value of a secret. */
-  public static final Fields FIELDS =
-      Fields.ofApi().withDefaults(Json.of("delete_version_after", "0s"));
+  public static final FieldRules FIELDS =
+      FieldRules.ofApi().withDefaults(Json.of("delete_version_after", "0s"));
 
   /**
    * Returns the SHA-256 hash of a secret's value. It hashes the compact JSON form, so that a value
@@ -66,29 +66,29 @@ public record SecretState(
       object.asMap().forEach((key, entry) -> entries.put(key, entry.toString().hashCode()));
     }
     return new SecretState(
-        engine,
+        engineUuid,
         name,
         Optional.of(hashOf(value)),
         Map.copyOf(entries),
         settings,
         version,
         writtenAt,
-        end,
-        destroyed,
+        deletionTime,
+        destroyedVersions,
         versionCount);
   }
 
-  public boolean hasEnd() {
-    return end.isPresent();
+  public boolean hasDeletionTime() {
+    return deletionTime.isPresent();
   }
 
   /** Returns whether the earlier state's value is gone only because its scheduled time has come. */
   boolean hasExpiredSince(SecretState earlier) {
     return hash.isEmpty()
         && earlier.hash.isPresent()
-        && hasEnd()
-        && end.equals(earlier.end)
-        && !destroyed.contains(Long.toString(version));
+        && hasDeletionTime()
+        && deletionTime.equals(earlier.deletionTime)
+        && !destroyedVersions.contains(Long.toString(version));
   }
 
   JsonObject fields() {

@@ -10,7 +10,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -33,64 +33,68 @@ final class SettingsMerge {
     this.selection = selection;
   }
 
-  Merge run() {
-    Map<String, ItemPart> parts = new TreeMap<>(states.to.parts());
-    parts.putAll(states.from.parts());
-    return Merge.join(
+  MergeResult run() {
+    Map<String, ItemPart> parts = new TreeMap<>(states.after.specialItems());
+    parts.putAll(states.before.specialItems());
+    return MergeResult.join(
         Stream.concat(
-            states.from.workingMounts().stream().map(this::mergeTuning),
+            states.before.mountsNotBeingDisabled().stream().map(this::mergeTuning),
             parts.values().stream().map(this::mergePart)));
   }
 
-  private Merge mergeTuning(MountState old) {
-    Optional<MountState> after = states.to.mount(old.uuid());
+  private MergeResult mergeTuning(MountState old) {
+    Optional<MountState> after = states.after.mount(old.uuid());
     if (after.isEmpty()) {
-      return Merge.NOTHING; // The tuning is recovered with the mount.
+      return MergeResult.NOTHING; // The tuning is recovered with the mount.
     }
-    Fields rules = ItemTable.TUNING.fields();
+    FieldRules rules = ItemTable.TUNING.fieldRules();
     JsonObject from = tuningOf(old.mount());
     JsonObject to = tuningOf(after.get().mount());
     ItemRef item =
         ItemRef.of("tuning " + old.uuid(), old.mount().tuningPath())
-            .alsoAt(after.get().mount().tuningPath())
-            .alsoAt(old.path())
-            .alsoAt(after.get().path());
-    if (rules.differing(from, to).isEmpty() || !selection.wants(item)) {
-      return Merge.NOTHING;
+            .withAlternativePath(after.get().mount().tuningPath())
+            .withAlternativePath(old.path())
+            .withAlternativePath(after.get().path());
+    if (rules.differingFields(from, to).isEmpty() || !selection.wants(item)) {
+      return MergeResult.NOTHING;
     }
     Optional<NamespacedMount> current = states.now.mount(old.uuid()).map(MountState::mount);
     if (current.isEmpty()) {
-      return Merge.leaving(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
+      return MergeResult.ofUnreverted(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
     }
     JsonObject now = tuningOf(current.get());
     // Leave the KV version out of the merge. A KV mount can't be downgraded, and an upgrade mustn't
     // block reverting the mount's other settings.
-    Fields.copy(List.of(KV_VERSION), now, from);
-    Fields.copy(List.of(KV_VERSION), now, to);
-    Merge merge = mergeFields(item, ItemTable.TUNING, current.get(), from, to, now);
-    return old.mount().entry().kind().equals(after.get().mount().entry().kind())
+    FieldRules.copyFields(List.of(KV_VERSION), now, from);
+    FieldRules.copyFields(List.of(KV_VERSION), now, to);
+    MergeResult merge = mergeFields(item, ItemTable.TUNING, current.get(), from, to, now);
+    return old.mount().entry().typeAndVersion().equals(after.get().mount().entry().typeAndVersion())
         ? merge
-        : Merge.join(Stream.of(merge, Merge.leaving(item, MergeSkipReason.KV_UPGRADED)));
+        : MergeResult.join(
+            Stream.of(merge, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
   }
 
   private static JsonObject tuningOf(NamespacedMount mount) {
-    return ItemTable.TUNING.fields().flatten(Upgrades.withOwnHeader(mount.entry().description()));
+    return ItemTable.TUNING
+        .fieldRules()
+        .flatten(Upgrades.withLocationHeader(mount.entry().tableEntry()));
   }
 
-  private Merge mergePart(ItemPart stored) {
+  private MergeResult mergePart(ItemPart stored) {
     ItemRef item = ItemRef.of(stored);
     RecordType type = stored.type();
     Optional<MountState> mount =
-        states.oldMountIn(type.form() == Form.AUTOPILOT ? "sys/" : stored.source().folder());
+        states.oldMountIn(
+            type.form() == Form.AUTOPILOT ? "sys/" : stored.parsedKey().mountStoragePrefix());
     boolean isChosen =
         mount
             .map(old -> states.isChosen(selection, old, item))
             .orElseGet(() -> selection.wants(item));
-    Optional<ItemPart> from = states.from.part(stored.id());
-    Optional<ItemPart> to = states.to.part(stored.id());
-    Optional<ItemPart> now = states.now.part(stored.id());
+    Optional<ItemPart> from = states.before.specialItem(stored.id());
+    Optional<ItemPart> to = states.after.specialItem(stored.id());
+    Optional<ItemPart> now = states.now.specialItem(stored.id());
     if (!isChosen || isSame(type, from, to) || isSame(type, from, now)) {
-      return Merge.NOTHING;
+      return MergeResult.NOTHING;
     }
     if (type.form().hasDefaults() && mount.isPresent()) {
       return states.inMount(
@@ -99,42 +103,42 @@ final class SettingsMerge {
           current -> mergeFields(item, type, current, fieldsOf(from), fieldsOf(to), fieldsOf(now)));
     }
     if (from.isEmpty()) {
-      return Merge.NOTHING;
+      return MergeResult.NOTHING;
     }
     return switch (type.form()) {
-      case AUDIT_DEVICES -> Merge.leaving(item, MergeSkipReason.AUDIT_DEVICE);
+      case AUDIT_DEVICES -> MergeResult.ofUnreverted(item, MergeSkipReason.AUDIT_DEVICE);
       case NAMESPACE -> leaveNamespace(item, from.get(), now);
-      default -> Merge.leaving(item, MergeSkipReason.FIXED_RECORD);
+      default -> MergeResult.ofUnreverted(item, MergeSkipReason.FIXED_RECORD);
     };
   }
 
-  private static Merge leaveNamespace(ItemRef item, ItemPart old, Optional<ItemPart> now) {
+  private static MergeResult leaveNamespace(ItemRef item, ItemPart old, Optional<ItemPart> now) {
     if (now.isEmpty()) {
-      return Merge.leaving(
+      return MergeResult.ofUnreverted(
           item, MergeSkipReason.NAMESPACE_DELETED, Json.text(old.fields(), "path").orElse(""));
     }
     JsonObject namespace = now.get().fields();
     return Namespace.isLocked(namespace)
-        ? Merge.leaving(
+        ? MergeResult.ofUnreverted(
             item, MergeSkipReason.NAMESPACE_LOCKED, Json.text(namespace, "path").orElse(""))
-        : Merge.leaving(item, MergeSkipReason.NAMESPACE_CHANGED);
+        : MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_CHANGED);
   }
 
-  private static Merge mergeFields(
+  private static MergeResult mergeFields(
       ItemRef item,
       RecordType type,
       NamespacedMount mount,
       JsonObject from,
       JsonObject to,
       JsonObject now) {
-    FieldMerge.Result result = FieldMerge.of(type.fields(), from, to, now, false);
-    return Merge.ofFields(
-        item, result, () -> new Revert.Settings(item, type, mount, now, result.fields()));
+    FieldMerge.Result result = FieldMerge.of(type.fieldRules(), from, to, now, false);
+    return MergeResult.ofFields(
+        item, result, () -> new WantedWrite.Settings(item, type, mount, now, result.fields()));
   }
 
   private static boolean isSame(RecordType type, Optional<ItemPart> one, Optional<ItemPart> other) {
     return (type.form().hasDefaults() || one.isPresent() == other.isPresent())
-        && type.fields().differing(fieldsOf(one), fieldsOf(other)).isEmpty();
+        && type.fieldRules().differingFields(fieldsOf(one), fieldsOf(other)).isEmpty();
   }
 
   private static JsonObject fieldsOf(Optional<ItemPart> part) {

@@ -27,8 +27,8 @@ public final class Successors {
     this.old = old;
     this.later = later;
     for (StoredItem item : later.values()) {
-      if (item.main().isPresent() && item.source().type().form().isStoredById()) {
-        holders.put(item.main().get().nameKey(), item);
+      if (item.mainPart().isPresent() && item.parsedKey().type().form().isStoredById()) {
+        holders.put(item.mainPart().get().nameKey(), item);
         CaRecords.materialOf(item).ifPresent(material -> holders.put(material, item));
       }
     }
@@ -55,7 +55,7 @@ public final class Successors {
    * compared.
    */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
-    StoredItem holder = holders.get(item.main().orElseThrow().nameKey());
+    StoredItem holder = holders.get(item.mainPart().orElseThrow().nameKey());
     if (holder == null || holder.id().equals(item.id())) {
       return Optional.empty();
     }

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.merge;
 
 import com.google.gson.JsonObject;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /** Works out which versions of a transit key exist, and which of them its settings allow. */
@@ -32,7 +32,7 @@ final class TransitVersions {
    * auto_rotate_period}, all rotations count as automatic.
    */
   static boolean wasRotatedByHand(StoredItem from, StoredItem to) {
-    return !Fields.isSet(from.fields().get("auto_rotate_period"))
+    return !FieldRules.isSet(from.fields().get("auto_rotate_period"))
         && number(from, "latest_version") != number(to, "latest_version");
   }
 

@@ -26,7 +26,7 @@ public enum UndoMode {
     return endsNow ? RUN_UNTIL_NOW : RUN;
   }
 
-  public boolean revertsRun() {
+  public boolean revertsEarlierRun() {
     return this != INCIDENT;
   }
 

@@ -19,12 +19,15 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
  * @param unknownWrites the number of writes that only the Raft index shows. They may be harmless
  *     lease expiries
  * @param writes descriptions of the operations that may have written data, each with its path
- * @param requests the client requests that were still running
- * @param revoking the paths of the engines in which leases have expired. That is harmless, because
- *     Vault revokes those leases again after the restore
+ * @param inFlightRequests the client requests that were still running
+ * @param enginesWithExpiries the paths of the engines in which leases have expired. That is
+ *     harmless, because Vault revokes those leases again after the restore
  */
 public record Activity(
-    long unknownWrites, List<String> writes, List<String> requests, List<String> revoking) {
+    long unknownWrites,
+    List<String> writes,
+    List<String> inFlightRequests,
+    List<String> enginesWithExpiries) {
   static final Activity NONE = new Activity(0, List.of(), List.of(), List.of());
 
   private static final Pattern ROUTE = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
@@ -35,7 +38,7 @@ public record Activity(
       Set.of("system", "cubbyhole", "identity", "kv", "generic", "transit", "totp");
 
   public boolean isQuiet() {
-    return unknownWrites == 0 && writes.isEmpty() && requests.isEmpty();
+    return unknownWrites == 0 && writes.isEmpty() && inFlightRequests.isEmpty();
   }
 
   /**
@@ -49,7 +52,7 @@ public record Activity(
       Map<String, Long> counts,
       List<NamespacedMount> mounts,
       List<String> rotations,
-      List<String> requests) {
+      List<String> inFlightRequests) {
     Map<String, Long> written = new TreeMap<>();
     Set<String> issuing = new TreeSet<>();
     Set<String> revoking = new TreeSet<>();
@@ -57,7 +60,7 @@ public record Activity(
       Matcher route = ROUTE.matcher(name);
       if (route.matches()) {
         List<NamespacedMount> owners =
-            mounts.stream().filter(each -> has(each, route.group(2))).toList();
+            mounts.stream().filter(each -> matchesMetricName(each, route.group(2))).toList();
         String path = owners.isEmpty() ? route.group(2) : paths(owners);
         boolean hasLeases = owners.isEmpty() || owners.stream().anyMatch(Activity::hasLeases);
         String operation = route.group(1);
@@ -84,27 +87,29 @@ public record Activity(
     addIfCounted(
         writes, paths(databases), counts.getOrDefault("database.UpdateUser", 0L), "changed user");
     writes.addAll(describe(rotations));
-    return new Activity(0, writes, requests, List.copyOf(revoking));
+    return new Activity(0, writes, inFlightRequests, List.copyOf(revoking));
   }
 
   /**
    * Derives the activity from the number of writes that the Raft index shows. Unlike the counters
    * of {@code sys/metrics}, the index can't tell a client's write from a lease expiry.
    */
-  static Activity ofIndex(long writes, List<String> rotations, List<String> requests) {
-    return new Activity(writes, writes == 0 ? List.of() : describe(rotations), requests, List.of());
+  static Activity ofIndex(long writes, List<String> rotations, List<String> inFlightRequests) {
+    return new Activity(
+        writes, writes == 0 ? List.of() : describe(rotations), inFlightRequests, List.of());
   }
 
   /**
    * Returns whether the mount path in a metric's name matches this mount. Metric names have dashes
    * instead of slashes, so several mounts can match the same name.
    */
-  private static boolean has(NamespacedMount mount, String metric) {
+  private static boolean matchesMetricName(NamespacedMount mount, String metric) {
     return mount.pathText().replace('/', '-').replace(' ', '_').equals(metric);
   }
 
   private static boolean hasLeases(NamespacedMount mount) {
-    return !mount.entry().isAuthMethod() && !WITHOUT_LEASES.contains(mount.entry().rootType());
+    return !mount.entry().isAuthMethod()
+        && !WITHOUT_LEASES.contains(mount.entry().typeWithoutNsPrefix());
   }
 
   private static String paths(List<NamespacedMount> mounts) {

@@ -21,12 +21,12 @@ public interface ClusterConnection {
       throws IOException, InterruptedException;
 
   /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
-  OpenSnapshot unseal(SealedSnapshot.Archive fresh) throws IOException, InterruptedException;
+  OpenSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException, InterruptedException;
 
   /** Reports the records of a fresh snapshot that can't be decrypted. */
-  void foundDamage(List<DamagedRecord> records);
+  void reportDamage(List<DamagedRecord> records);
 
-  Path temporaryFolder();
+  Path temporaryDirectory();
 
   InstantSource clock();
 }

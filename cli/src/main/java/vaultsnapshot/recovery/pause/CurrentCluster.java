@@ -15,7 +15,7 @@ import vaultsnapshot.vault.DataApi;
  * The running cluster, together with a fresh snapshot of it. Creating this object changes nothing
  * in the cluster, and plans that only compare items through the API don't need it.
  *
- * @param limits the rate limit quotas, which are read before the snapshot is taken so that any
+ * @param rateLimits the rate limit quotas, which are read before the snapshot is taken so that any
  *     later change is noticed
  * @param downloadTime how long the cluster needed to send the snapshot
  * @param sizeBytes the size of the snapshot without compression
@@ -23,7 +23,7 @@ import vaultsnapshot.vault.DataApi;
 public record CurrentCluster(
     VaultSession session,
     TargetCluster target,
-    RateLimits limits,
+    RateLimits rateLimits,
     SnapshotMounts mounts,
     Duration downloadTime,
     long sizeBytes) {
@@ -37,9 +37,10 @@ public record CurrentCluster(
    * node. The lookup is deferred because the writes can begin long after planning.
    */
   public Task<DataApi> activeNode() {
-    return Task.once(() ->
+    return Task.memoize(() ->
         DataApi.of(
-            session.at(session.within(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose()),
+            session.withActiveNode(
+                session.withTimeout(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose()),
             ""));
   }
 
@@ -49,7 +50,7 @@ public record CurrentCluster(
    * from the same server version as the cluster. Otherwise policies go through the API, which
    * validates them, and the writes that attach them must wait for that.
    */
-  public boolean takesAccessInPause(OpenSnapshot older) throws IOException {
+  public boolean canWriteAccessItemsInPause(OpenSnapshot older) throws IOException {
     return ServerVersion.of(older).equals(ServerVersion.of(snapshot()));
   }
 }

@@ -43,7 +43,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
    * Returns the running cluster with a fresh snapshot. Unlike {@link #run}, it doesn't check that
    * the token is able to pause clients.
    */
-  public CurrentCluster readWithAnyToken() throws IOException, InterruptedException {
+  public CurrentCluster readWithoutTokenCheck() throws IOException, InterruptedException {
     return read(false);
   }
 
@@ -58,15 +58,15 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     TargetCluster target = check.run(() -> TargetCluster.read(session));
     RateLimits limits = check.run(() -> RateLimits.read(DataApi.of(session, "")));
     if (mustPause) {
-      check.run(() -> ClientPause.checkToken(session, limits));
+      check.run(() -> ClientPause.requireCapableToken(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
-    file = Optional.of(StagedFile.createIn(connection.temporaryFolder()));
+    file = Optional.of(StagedFile.createIn(connection.temporaryDirectory()));
     Instant start = connection.clock().instant();
     UnpackedArchive content = connection.takeSnapshot(session, file.get());
     raftIndex = content.raftIndex();
     Duration downloadTime = Duration.between(start, connection.clock().instant());
-    OpenSnapshot opened = connection.unseal(() -> content.open(_ -> {}, () -> {}));
+    OpenSnapshot opened = connection.decrypt(() -> content.open(_ -> {}, () -> {}));
     cluster =
         Optional.of(
             new CurrentCluster(
@@ -81,22 +81,22 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
 
   private SnapshotMounts readableMounts(OpenSnapshot fresh) throws IOException {
     try {
-      KnownDamage damage = KnownDamage.inCluster(fresh);
+      KnownDamage damage = KnownDamage.findInCluster(fresh);
       if (!damage.isEmpty()) {
-        connection.foundDamage(damage.records());
+        connection.reportDamage(damage.records());
       }
       return new SnapshotMounts(damage.hideIn(fresh));
     } catch (DamagedArchiveException damagedTable) {
       fresh.close();
-      throw damagedTable.ofRunningCluster();
+      throw damagedTable.rewordForLiveSnapshot();
     }
   }
 
   /** Discards the cluster's snapshot if the cluster has written anything since it was taken. */
-  public void forgetIfOutdated() throws IOException, InterruptedException {
+  public void discardSnapshotIfOutdated() throws IOException, InterruptedException {
     VaultSession session = cluster.orElseThrow().session();
-    if (session.vault().refreshRaftIndex(session.node()).raftAppliedIndex() != raftIndex) {
-      forget();
+    if (session.vault().requireStillActive(session.node()).raftAppliedIndex() != raftIndex) {
+      discardSnapshot();
     }
   }
 
@@ -105,7 +105,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
   }
 
   /** Discards the cluster's snapshot, so that the next plan takes a new one. */
-  public void forget() throws IOException {
+  public void discardSnapshot() throws IOException {
     close();
     cluster = Optional.empty();
   }
@@ -114,7 +114,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
    * Deletes the snapshot's temporary file, to free disk space for the snapshots that the pause
    * takes. The decryption keys stay in memory.
    */
-  public void deleteData() throws IOException {
+  public void deleteSnapshotFile() throws IOException {
     if (file.isPresent()) {
       file.get().close();
     }
@@ -123,6 +123,6 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
   @Override
   public void close() throws IOException {
     cluster.ifPresent(current -> current.snapshot().close());
-    deleteData();
+    deleteSnapshotFile();
   }
 }

@@ -14,21 +14,21 @@ import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * An item that Vault's API must return after a pause has recovered it.
  *
- * @param owner the path under which a problem is reported: that of the {@link MergedItem}, or of
- *     the mount if it is recovered as a whole
+ * @param reportedPath the path under which a problem is reported: that of the {@link PauseItem}, or
+ *     of the mount if it is recovered as a whole
  * @param apiPath the path to read, including its namespace. Reading it changes nothing, and issues
  *     no credentials
  * @param wasMissing whether the running cluster had no storage record for the item before the pause
  */
-public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
+public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissing) {
 
   /**
    * Returns the items of a pause that an API read can verify. For a mount that is recovered as a
@@ -37,16 +37,16 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
   static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, SnapshotMounts current)
       throws IOException {
     List<ExpectedItem> expected = new ArrayList<>();
-    RecordNames names = new RecordNames(current.snapshot());
-    for (MergedItem item : content.items()) {
+    StorageKeyParser keyParser = new StorageKeyParser(current.snapshot());
+    for (PauseItem item : content.items()) {
       for (RecordChange record : item.records()) {
-        RecordName name = names.of(record.key());
+        ParsedStorageKey parsedKey = keyParser.parse(record.key());
         // Settings never count as missing, because the API can return their defaults without a
         // storage record. It never does that for named items, such as roles.
-        boolean wasMissing = record.before().isEmpty() && name.type().hasManyItems();
+        boolean wasMissing = record.before().isEmpty() && parsedKey.type().hasManyItems();
         record
             .after()
-            .flatMap(stored -> apiPath(name, stored))
+            .flatMap(stored -> apiPath(parsedKey, stored))
             .ifPresent(path -> expected.add(new ExpectedItem(item.path(), path, wasMissing)));
       }
       for (IdentityChange change : item.identities()) {
@@ -59,7 +59,7 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
     }
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     for (NamespacedMount mount : content.mounts()) {
-      for (String path : oneOfEachKind(oldMounts, mount, content.leftOut())) {
+      for (String path : oneOfEachKind(oldMounts, mount, content.omittedStorageKeys())) {
         expected.add(new ExpectedItem(mount.pathText(), path, false));
       }
     }
@@ -72,34 +72,37 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
    */
   private static List<String> oneOfEachKind(
       SnapshotMounts older, NamespacedMount mount, Set<String> leftOut) throws IOException {
-    String folder = older.folderOf(mount);
+    String prefix = older.storagePrefixOf(mount);
     String kind = ItemTable.kindOf(mount.entry());
     Set<RecordType> seen = new HashSet<>();
     List<String> paths = new ArrayList<>();
     older
         .snapshot()
         .scan(
-            List.of(folder),
+            List.of(prefix),
             (key, content) -> {
-              String rest = key.substring(folder.length());
+              String rest = key.substring(prefix.length());
               RecordType row = ItemTable.find(kind, rest);
               if (!leftOut.contains(key) && seen.add(row) && hasApi(row)) {
-                RecordName name =
-                    new RecordName(row, mount.namespacePrefix(), mount.pathText(), folder, rest);
-                apiPath(name, content.read()).ifPresent(paths::add);
+                ParsedStorageKey parsedKey =
+                    new ParsedStorageKey(
+                        row, mount.namespacePrefix(), mount.pathText(), prefix, rest);
+                apiPath(parsedKey, content.read()).ifPresent(paths::add);
               }
             });
     return paths;
   }
 
-  private static Optional<String> apiPath(RecordName name, byte[] stored) {
-    if (!hasApi(name.type())) {
+  private static Optional<String> apiPath(ParsedStorageKey parsedKey, byte[] stored) {
+    if (!hasApi(parsedKey.type())) {
       return Optional.empty();
     }
-    ItemPart item = RecordReader.read(name, stored, Instant.EPOCH).getFirst();
+    ItemPart item = RecordReader.read(parsedKey, stored, Instant.EPOCH).getFirst();
     String path =
-        name.type().form() == RecordType.Form.KV_METADATA
-            ? name.mountPath() + "metadata/" + item.path().substring(name.mountPath().length())
+        parsedKey.type().form() == RecordType.Form.KV_METADATA
+            ? parsedKey.mountPath()
+                + "metadata/"
+                + item.path().substring(parsedKey.mountPath().length())
             : item.path();
     // Check the type again: if the record's content doesn't match the format that ItemTable
     // expects, it is parsed as an unknown type.
@@ -113,9 +116,9 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
    * fail for unrelated reasons.
    */
   private static boolean hasApi(RecordType row) {
-    return row.form().isEntry()
+    return row.form().isUserItem()
         && row.form() != RecordType.Form.UNKNOWN
-        && !row.isOnlyByName()
-        && row.isReadLocally();
+        && !row.isRecoveredOnlyByExactPath()
+        && row.isReadableWithoutExternalCall();
   }
 }

@@ -54,13 +54,14 @@ public final class Expiries {
   void add(Lease lease) {
     // Ignore leases that expired well before the snapshot: Vault has failed to revoke them, and
     // retries only occasionally.
-    if (lease.endsBy(takenAt.plus(HORIZON)) && !lease.endsBy(takenAt.minus(REVOCATION_TIME))) {
-      Instant second = lease.end().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
+    if (lease.expiresBy(takenAt.plus(HORIZON))
+        && !lease.expiresBy(takenAt.minus(REVOCATION_TIME))) {
+      Instant second = lease.expiresAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
       ends.add(second);
-      if (lease.isRenewable() && !lease.endsBy(takenAt)) {
+      if (lease.isRenewable() && !lease.expiresBy(takenAt)) {
         renewableByRole
             .computeIfAbsent(second, _ -> new TreeMap<>())
-            .merge(lease.role(), 1L, Long::sum);
+            .merge(lease.groupLabel(), 1L, Long::sum);
       }
     }
   }

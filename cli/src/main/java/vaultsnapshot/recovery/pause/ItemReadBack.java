@@ -26,8 +26,8 @@ import vaultsnapshot.vault.DataApi;
  * comparing snapshots wouldn't reveal that.
  */
 public final class ItemReadBack {
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
-  private static final String OTHER_PLACE =
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final String STORAGE_LAYOUT_ADVICE =
       "This Vault version may have a different storage layout (docs/reference/versions.md). Recover the item manually: read it from the snapshot with 'vault-snapshot open', then write it with 'vault write'";
 
   private final List<ExpectedItem> items;
@@ -36,16 +36,17 @@ public final class ItemReadBack {
    * The hashes of the API's responses before the pause, by API path, for items that the API
    * returned although their storage records were missing.
    */
-  private final Map<String, String> earlierAnswers = new ConcurrentHashMap<>();
+  private final Map<String, String> earlierResponses = new ConcurrentHashMap<>();
 
   /**
    * The outcome of reading the items back.
    *
    * @param problems a message with a remedy for each item whose recovered record the server doesn't
    *     use or can't read
-   * @param unread the API paths that couldn't be read, for example for lack of a permission
+   * @param unreadablePaths the API paths that couldn't be read, for example for lack of a
+   *     permission
    */
-  record Result(Map<ExpectedItem, String> problems, List<String> unread) {}
+  record Result(Map<ExpectedItem, String> problems, List<String> unreadablePaths) {}
 
   private ItemReadBack(List<ExpectedItem> items) {
     this.items = items;
@@ -62,8 +63,8 @@ public final class ItemReadBack {
     askAll(
         cluster,
         items.stream().filter(ExpectedItem::wasMissing).toList(),
-        (item, answer) ->
-            hash(answer).ifPresent(hash -> readBack.earlierAnswers.put(item.apiPath(), hash)));
+        (item, response) ->
+            hash(response).ifPresent(hash -> readBack.earlierResponses.put(item.apiPath(), hash)));
     return readBack;
   }
 
@@ -78,44 +79,44 @@ public final class ItemReadBack {
     askAll(
         cluster,
         items,
-        (item, answer) -> {
-          Optional<String> problem = findProblem(item.apiPath(), answer);
+        (item, response) -> {
+          Optional<String> problem = findProblem(item.apiPath(), response);
           problem.ifPresent(text -> problems.put(item, text));
           // Status 405 means that the endpoint is write-only, so the item isn't reported as unread.
-          if (problem.isPresent() || Set.of(200, 204, 405).contains(answer.status())) {
+          if (problem.isPresent() || Set.of(200, 204, 405).contains(response.status())) {
             unread.remove(item.apiPath());
           }
         });
     return new Result(problems, List.copyOf(unread));
   }
 
-  private Optional<String> findProblem(String path, VaultResponse answer) {
-    if (answer.isNotFound()) {
+  private Optional<String> findProblem(String path, VaultResponse response) {
+    if (response.isNotFound()) {
       return Optional.of(
           "%s was written to Vault's storage, but reading it through the API returns 404. Unless a client just deleted it, the recovery failed. %s."
-              .formatted(path, OTHER_PLACE));
+              .formatted(path, STORAGE_LAYOUT_ADVICE));
     }
-    if (answer.status() == 400 || answer.status() == 500) {
+    if (response.status() == 400 || response.status() == 500) {
       return Optional.of(
           "%s was written to Vault's storage, but the server can't read it: %s"
-              .formatted(path, answer.failure("").getMessage()));
+              .formatted(path, response.toException("").getMessage()));
     }
-    return hash(answer)
-        .filter(hash -> hash.equals(earlierAnswers.get(path)))
+    return hash(response)
+        .filter(hash -> hash.equals(earlierResponses.get(path)))
         .map(_ ->
             "%s was written to Vault's storage, but the API still returns the same item as before the write. %s."
-                .formatted(path, OTHER_PLACE));
+                .formatted(path, STORAGE_LAYOUT_ADVICE));
   }
 
   /**
    * Returns a hash of the response's data, or empty unless its status is 200. Only a hash is kept,
    * because a response can contain secrets.
    */
-  private static Optional<String> hash(VaultResponse answer) {
-    if (answer.status() != 200) {
+  private static Optional<String> hash(VaultResponse response) {
+    if (response.status() != 200) {
       return Optional.empty();
     }
-    return answer
+    return response
         .json()
         .flatMap(json -> Json.object(json, "data"))
         .map(data -> Sha256.hex(data.toString().getBytes(UTF_8)));
@@ -128,14 +129,15 @@ public final class ItemReadBack {
   private static void askAll(
       VaultSession cluster,
       List<ExpectedItem> items,
-      BiConsumer<ExpectedItem, VaultResponse> onAnswer)
+      BiConsumer<ExpectedItem, VaultResponse> onResponse)
       throws IOException, InterruptedException {
     DataApi api =
-        DataApi.of(cluster.with(RateLimitWait.upTo(ANSWER_LIMIT)), "").within(ANSWER_LIMIT);
+        DataApi.of(cluster.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT)), "")
+            .withTimeout(RESPONSE_TIMEOUT);
     try {
       ParallelCalls.run(calls -> {
         for (ExpectedItem item : items) {
-          calls.add(() -> onAnswer.accept(item, api.answerTo(item.apiPath())));
+          calls.add(() -> onResponse.accept(item, api.readRaw(item.apiPath())));
         }
       });
     } catch (VaultException unanswered) {

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.Polling;
-import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.cluster.InFlightRequests;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.WriteCounters;
-import vaultsnapshot.recovery.restore.send.TickGuard;
+import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.vault.Pinning;
+import vaultsnapshot.vault.SessionPinning;
 
 /** Detects the writes that the cluster has made since a pause attempt took its snapshot. */
 final class LateWriteCheck implements AutoCloseable {
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The longest allowed time between the end of a metrics interval and the end of the check. The
    * counters miss any request that finishes in that time, so a slower check is repeated.
    */
-  private static final Duration BLIND_LIMIT = Duration.ofMillis(700);
+  private static final Duration MAX_UNOBSERVED_TIME = Duration.ofMillis(700);
 
-  private static final int LOOKS = 3;
+  private static final int MAX_COUNTER_READS = 3;
 
   /**
    * How far ahead a password rotation counts as due. The server keeps rotating passwords until the
@@ -32,11 +32,11 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession cluster;
-  private final Polling serverTime;
-  private final TickGuard guard;
+  private final PollingClock serverTime;
+  private final AutopilotTickGuard guard;
   private final Duration blindLimit;
   private final List<NamespacedMount> mounts;
-  private final RunningRequests requests;
+  private final InFlightRequests requests;
   private final WriteCounters counters;
 
   /**
@@ -54,18 +54,18 @@ final class LateWriteCheck implements AutoCloseable {
 
   LateWriteCheck(
       VaultSession cluster,
-      Polling serverTime,
-      TickGuard guard,
-      Link link,
+      PollingClock serverTime,
+      AutopilotTickGuard guard,
+      NetworkSpeed network,
       List<NamespacedMount> mounts) {
     this.cluster = cluster;
     this.serverTime = serverTime;
     this.guard = guard;
     // Allow for the round trip that confirms the node is still the leader. Otherwise every check
     // would exceed the limit on a slow connection.
-    this.blindLimit = BLIND_LIMIT.plus(link.roundTrip());
+    this.blindLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
-    this.requests = new RunningRequests(cluster, serverTime);
+    this.requests = new InFlightRequests(cluster, serverTime);
     this.counters = new WriteCounters(cluster, serverTime);
   }
 
@@ -87,22 +87,23 @@ final class LateWriteCheck implements AutoCloseable {
    * begin as soon as it returns. It waits for the counters of {@code sys/metrics} only if the Raft
    * index shows writes.
    */
-  Activity since(Baseline snapshot) throws IOException, InterruptedException {
+  Activity readActivitySince(Baseline snapshot) throws IOException, InterruptedException {
     Activity byIndex = byIndex(snapshot);
     if (byIndex.unknownWrites() == 0 || !isCounting) {
       return byIndex;
     }
     try {
-      for (int look = 0; look < LOOKS; look++) {
+      for (int look = 0; look < MAX_COUNTER_READS; look++) {
         Instant counted = counters.awaitEndOfInterval();
-        List<String> running = requests.working();
-        if (Pinning.isPinned(cluster)) {
+        List<String> running = requests.listStillInFlight();
+        if (SessionPinning.isPinned(cluster)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
           // in-flight requests prove nothing.
-          cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node());
+          cluster.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(cluster.node());
         }
         Activity activity =
-            Activity.ofCounters(counters.ofOthers(), mounts, dueRotations(snapshot), running);
+            Activity.ofCounters(
+                counters.readCountsOfOtherClients(), mounts, dueRotations(snapshot), running);
         if (!activity.isQuiet() || now().isBefore(counted.plus(blindLimit))) {
           // The end of the metrics interval dictated when this check ran. So the wait that avoids
           // Vault's autopilot deadlock can only come afterwards, and only for as long as the check
@@ -125,9 +126,13 @@ final class LateWriteCheck implements AutoCloseable {
     // Do the wait that avoids Vault's autopilot deadlock first. If it came after the check, a write
     // during the wait would be lost.
     guard.await();
-    List<String> running = requests.working();
+    List<String> running = requests.listStillInFlight();
     long index =
-        cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();
+        cluster
+            .withTimeout(RESPONSE_TIMEOUT)
+            .vault()
+            .requireStillActive(cluster.node())
+            .raftAppliedIndex();
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
     return Activity.ofIndex(index - snapshot.raftIndex() - 1, dueRotations(snapshot), running);

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * fails.
  */
 public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
-  private static final Pattern MANAGERS = Pattern.compile("(library|static-role)/.+");
+  private static final Pattern LIBRARY_OR_STATIC_ROLE = Pattern.compile("(library|static-role)/.+");
 
   /**
    * Returns the changes that create the missing check-out records. Each marks its account as
@@ -32,9 +32,9 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
    */
   List<RecordChange> missingCheckOuts() throws IOException {
     Map<String, RecordChange> holds = new HashMap<>();
-    for (MergedItem library : libraries()) {
+    for (PauseItem library : libraries()) {
       for (String account : accountsAfter(library)) {
-        String key = cluster.folderOf(library.mount()) + StalePasswords.CHECK_OUTS + account;
+        String key = cluster.storagePrefixOf(library.mount()) + StalePasswords.CHECK_OUTS + account;
         holds.put(
             key,
             new RecordChange(
@@ -45,7 +45,7 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
                 Optional.of(StalePasswords.heldCheckOut())));
       }
     }
-    holds.keySet().removeAll(cluster.snapshot().getAll(holds.keySet()).keySet());
+    holds.keySet().removeAll(cluster.snapshot().readAll(holds.keySet()).keySet());
     return List.copyOf(holds.values());
   }
 
@@ -56,7 +56,7 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
    */
   public Map<String, FullPath> conflicts() throws IOException {
     Map<String, FullPath> conflicts = new HashMap<>();
-    for (MergedItem library : libraries()) {
+    for (PauseItem library : libraries()) {
       List<String> own = accountsAfter(library);
       managersAfter(library.mount())
           .forEach((name, accounts) -> {
@@ -68,25 +68,26 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
     return conflicts;
   }
 
-  private List<MergedItem> libraries() {
-    return pause.items().stream().filter(MergedItem::isLibrary).toList();
+  private List<PauseItem> libraries() {
+    return pause.items().stream().filter(PauseItem::isLibrary).toList();
   }
 
   private Map<String, List<String>> managersAfter(NamespacedMount engine) throws IOException {
     Map<String, List<String>> managers = new TreeMap<>();
     cluster
-        .home(engine)
-        .entries(engine.entry(), MANAGERS)
+        .namespaceContaining(engine)
+        .readEntries(engine.entry(), LIBRARY_OR_STATIC_ROLE)
         .forEach((name, stored) -> managers.put(name, accountsOf(stored)));
-    for (MergedItem item : pause.items()) {
-      if (item.mount().uuid().equals(engine.uuid()) && MANAGERS.matcher(item.name()).matches()) {
+    for (PauseItem item : pause.items()) {
+      if (item.mount().uuid().equals(engine.uuid())
+          && LIBRARY_OR_STATIC_ROLE.matcher(item.name()).matches()) {
         managers.put(item.name(), accountsAfter(item));
       }
     }
     return managers;
   }
 
-  private static List<String> accountsAfter(MergedItem item) throws IOException {
+  private static List<String> accountsAfter(PauseItem item) throws IOException {
     Optional<byte[]> stored = item.records().stream().findFirst().flatMap(RecordChange::after);
     return stored.isEmpty() ? List.of() : accountsOf(StoredJson.parse(item.path(), stored.get()));
   }

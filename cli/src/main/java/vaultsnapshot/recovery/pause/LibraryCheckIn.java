@@ -47,7 +47,7 @@ public final class LibraryCheckIn {
                   engine,
                   library,
                   failure.getMessage(),
-                  api.arguments(path),
+                  api.vaultCliArguments(path),
                   Printable.shellWord(String.join(",", accounts))));
     }
   }

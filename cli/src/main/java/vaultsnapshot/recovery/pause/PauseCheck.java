@@ -13,7 +13,7 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.PolicyName;
@@ -27,51 +27,56 @@ import vaultsnapshot.vault.DataApi;
  *
  * @param problems the messages that say what doesn't work yet and how to fix it, by the path of
  *     each recovered mount and item. The list is empty for a mount or item that works
- * @param unread the paths of the items that couldn't be read back through the API, which doesn't
- *     count as a failure
+ * @param unreadablePaths the paths of the items that couldn't be read back through the API, which
+ *     doesn't count as a failure
  * @param standbys the standby nodes that need the user's attention
  */
 public record PauseCheck(
-    Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
+    Map<String, List<String>> problems,
+    List<String> unreadablePaths,
+    List<Standbys.StandbyProblem> standbys) {
   /**
    * Finishes the recovery after the restore: unlocks users, rotates static roles, and makes
    * standbys reload what has changed. It then verifies each item, mount and node.
    */
-  public static PauseCheck after(VaultSession before, PausePlan plan, ItemReadBack readBack)
+  public static PauseCheck finishAndVerify(
+      VaultSession before, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
-    VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
+    VaultSession cluster =
+        before.withActiveNode(before.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
-    Set<Standbys.Expected> expected = new LinkedHashSet<>();
-    for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
-      announcePolicy(DataApi.of(cluster, policy.mount().namespace()), policy)
+    Set<Standbys.ExpectedValue> expected = new LinkedHashSet<>();
+    for (PauseItem policy : plan.items().stream().filter(PauseItem::isPolicy).toList()) {
+      refreshPolicyOnStandbys(DataApi.of(cluster, policy.mount().namespace()), policy)
           .ifPresent(expected::add);
     }
     // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
     // standby reload everything, and the standby then keeps any lockouts that it finds.
-    for (MergedItem item : plan.items()) {
-      problems.put(item.path(), item.activate(DataApi.of(cluster, item.mount().namespace())));
-      expected.add(Standbys.Expected.of(item.mount()));
+    for (PauseItem item : plan.items()) {
+      problems.put(item.path(), item.finishRecovery(DataApi.of(cluster, item.mount().namespace())));
+      expected.add(Standbys.ExpectedValue.of(item.mount()));
     }
     // Handle the mounts that were moved aside first: a standby must learn that their old paths are
     // free before it can load the recovered mounts there.
     for (NamespacedMount mount : plan.merge().movedAside()) {
       List<String> found =
-          RestoredMount.announce(DataApi.of(cluster, mount.namespace()), mount.entry());
+          RestoredMount.loadOnStandbysAndCheck(
+              DataApi.of(cluster, mount.namespace()), mount.entry());
       if (!found.isEmpty()) {
         problems.put(mount.pathText(), found);
       }
-      expected.add(Standbys.Expected.of(mount));
+      expected.add(Standbys.ExpectedValue.of(mount));
     }
     for (NamespacedMount mount : plan.mounts()) {
       problems.put(
           mount.pathText(),
-          RestoredMount.activate(DataApi.of(cluster, mount.namespace()), mount.entry()));
-      expected.add(Standbys.Expected.of(mount));
+          RestoredMount.finishRecovery(DataApi.of(cluster, mount.namespace()), mount.entry()));
+      expected.add(Standbys.ExpectedValue.of(mount));
     }
 
     ItemReadBack.Result read = readBack.finish(cluster);
-    for (ExpectedItem item : plan.expected()) {
-      String owner = item.owner();
+    for (ExpectedItem item : plan.expectedItems()) {
+      String owner = item.reportedPath();
       // Report a failed read-back only if the item or mount has no other problem. An earlier one,
       // such as a missing plugin, is the more likely cause.
       if (problems.getOrDefault(owner, List.of()).isEmpty()) {
@@ -79,32 +84,34 @@ public record PauseCheck(
             .ifPresent(problem -> problems.put(owner, List.of(problem)));
       }
     }
-    if (plan.hasReadingStandbys()) {
+    if (plan.standbysServeReads()) {
       expected.addAll(announceIdentities(cluster, plan.items()));
     }
     return new PauseCheck(
         problems,
-        read.unread(),
-        new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(List.copyOf(expected)));
+        read.unreadablePaths(),
+        new Standbys(cluster, plan.target(), PollingClock.REAL_TIME).check(List.copyOf(expected)));
   }
 
   /**
    * Sends a write without changes for each recovered entity and group, because OpenBao standbys
    * reload them only when they are written. Returns what the standbys should show afterwards.
    */
-  private static List<Standbys.Expected> announceIdentities(
-      VaultSession cluster, List<MergedItem> items) throws IOException, InterruptedException {
-    List<Standbys.Expected> expected = new ArrayList<>();
+  private static List<Standbys.ExpectedValue> announceIdentities(
+      VaultSession cluster, List<PauseItem> items) throws IOException, InterruptedException {
+    List<Standbys.ExpectedValue> expected = new ArrayList<>();
     for (boolean entities : List.of(true, false)) {
-      for (MergedItem item : items) {
+      for (PauseItem item : items) {
         for (IdentityChange change : item.identities()) {
           Optional<Identity> identity =
               change.after().filter(after -> after.isEntity() == entities);
           if (identity.isPresent()) {
             String path = item.mount().entry().path() + identity.get().idPath();
             JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
-            announce(() -> DataApi.of(cluster, item.mount().namespace()).write(path, unchanged));
-            expected.add(new Standbys.Expected(item.mount().namespace(), path, "id", change.id()));
+            refreshOnStandbys(
+                () -> DataApi.of(cluster, item.mount().namespace()).write(path, unchanged));
+            expected.add(
+                new Standbys.ExpectedValue(item.mount().namespace(), path, "id", change.id()));
           }
         }
       }
@@ -117,12 +124,12 @@ public record PauseCheck(
    * show afterwards. OpenBao standbys enforce the previous text until such a write, which also puts
    * the policy into Vault's audit log.
    */
-  private static Optional<Standbys.Expected> announcePolicy(DataApi api, MergedItem item)
-      throws IOException, InterruptedException {
-    String path = item.name().replaceFirst("^policy/", PolicyName.FOLDER);
+  private static Optional<Standbys.ExpectedValue> refreshPolicyOnStandbys(
+      DataApi api, PauseItem item) throws IOException, InterruptedException {
+    String path = item.name().replaceFirst("^policy/", PolicyName.API_PREFIX);
     Optional<String> text =
         Json.text(StoredJson.parse(path, item.records().getFirst().after().orElseThrow()), "Raw");
-    announce(() -> {
+    refreshOnStandbys(() -> {
       JsonObject live = api.read(path).orElse(Json.of());
       if (Json.text(live, "policy").equals(text)) {
         Json.wholeNumber(live, "version").ifPresent(version -> live.addProperty("cas", version));
@@ -130,10 +137,10 @@ public record PauseCheck(
         api.write(path, live);
       }
     });
-    return text.map(wanted -> new Standbys.Expected(api.namespace(), path, "policy", wanted));
+    return text.map(wanted -> new Standbys.ExpectedValue(api.namespace(), path, "policy", wanted));
   }
 
-  private static void announce(IoRunnable write) throws IOException, InterruptedException {
+  private static void refreshOnStandbys(IoRunnable write) throws IOException, InterruptedException {
     try {
       write.run();
     } catch (VaultException failure) {

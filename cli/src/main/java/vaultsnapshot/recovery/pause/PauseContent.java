@@ -23,25 +23,25 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * What is recovered while the clients are paused.
  *
  * @param mounts the mounts that are recovered as a whole
- * @param leftOut the storage keys of the records in those mounts that aren't recovered
+ * @param omittedStorageKeys the storage keys of the records in those mounts that aren't recovered
  * @param movedAside the new path of each current mount that is moved to make room for a recovered
  *     mount, by mount UUID
  * @param items the items that are recovered individually
- * @param alongside changes to other storage records that the items require, such as the CA chains
- *     of other issuers. If an item changes the same record itself, the item's change wins
+ * @param dependentChanges changes to other storage records that the items require, such as the CA
+ *     chains of other issuers. If an item changes the same record itself, the item's change wins
  */
 public record PauseContent(
     List<NamespacedMount> mounts,
-    Set<String> leftOut,
+    Set<String> omittedStorageKeys,
     Map<String, String> movedAside,
-    List<MergedItem> items,
-    List<RecordChange> alongside) {
+    List<PauseItem> items,
+    List<RecordChange> dependentChanges) {
 
   public static final PauseContent NOTHING =
       new PauseContent(List.of(), Set.of(), Map.of(), List.of(), List.of());
 
-  public static PauseContent of(MergedItem item, List<RecordChange> alongside) {
-    return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), alongside);
+  public static PauseContent of(PauseItem item, List<RecordChange> dependentChanges) {
+    return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), dependentChanges);
   }
 
   public static PauseContent join(List<PauseContent> parts) {
@@ -49,16 +49,18 @@ public record PauseContent(
     parts.forEach(part -> movedAside.putAll(part.movedAside));
     return new PauseContent(
         parts.stream().flatMap(part -> part.mounts.stream()).toList(),
-        parts.stream().flatMap(part -> part.leftOut.stream()).collect(Collectors.toSet()),
+        parts.stream()
+            .flatMap(part -> part.omittedStorageKeys.stream())
+            .collect(Collectors.toSet()),
         movedAside,
         parts.stream().flatMap(part -> part.items.stream()).toList(),
-        parts.stream().flatMap(part -> part.alongside.stream()).toList());
+        parts.stream().flatMap(part -> part.dependentChanges.stream()).toList());
   }
 
   /** Returns the paths of the secrets engines and auth methods that the pause writes to. */
   public List<String> mountPaths() {
-    return Stream.concat(mounts.stream(), items.stream().map(MergedItem::mount))
-        .filter(mount -> mount.entry().hasUserData())
+    return Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount))
+        .filter(mount -> mount.entry().isUserMounted())
         .map(NamespacedMount::pathText)
         .distinct()
         .toList();
@@ -67,7 +69,7 @@ public record PauseContent(
   /** Returns the root namespace's ACL policies that the pause writes, with their new texts. */
   public Map<PolicyName, PolicyText> policies() throws IOException {
     Map<PolicyName, PolicyText> policies = new HashMap<>();
-    for (MergedItem item : items) {
+    for (PauseItem item : items) {
       if (item.isPolicy() && item.mount().namespace().isEmpty()) {
         policies.put(
             new PolicyName(item.name().substring(item.name().indexOf('/') + 1)),
@@ -86,12 +88,12 @@ public record PauseContent(
   SnapshotMerge.Changes changes(SnapshotMounts cluster) throws IOException {
     List<RecordChange> all = new ArrayList<>(records());
     all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());
-    return new SnapshotMerge.Changes(mounts, leftOut, movedAside, all, identities());
+    return new SnapshotMerge.Changes(mounts, omittedStorageKeys, movedAside, all, identities());
   }
 
   List<RecordChange> records() {
     return Stream.concat(
-            alongside.stream(), items.stream().flatMap(item -> item.records().stream()))
+            dependentChanges.stream(), items.stream().flatMap(item -> item.records().stream()))
         .toList();
   }
 
@@ -113,14 +115,14 @@ public record PauseContent(
             .map(RecordChange::key)
             .collect(Collectors.toSet());
     Set<String> whole = appRoleFolders(older, mounts.stream());
-    return SecretId.in(
+    return SecretId.readAll(
         older.snapshot(),
         List.copyOf(
             appRoleFolders(
-                older, Stream.concat(mounts.stream(), items.stream().map(MergedItem::mount)))),
+                older, Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount)))),
         key ->
             written.contains(key)
-                || (whole.stream().anyMatch(key::startsWith) && !leftOut.contains(key)),
+                || (whole.stream().anyMatch(key::startsWith) && !omittedStorageKeys.contains(key)),
         Instant.now());
   }
 
@@ -128,7 +130,7 @@ public record PauseContent(
     return mounts
         .filter(mount -> mount.entry().type().equals("approle"))
         .flatMap(mount -> older.byUuid(mount.uuid()).stream())
-        .map(older::folderOf)
+        .map(older::storagePrefixOf)
         .collect(Collectors.toSet());
   }
 }

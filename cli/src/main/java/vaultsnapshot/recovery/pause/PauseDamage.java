@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
@@ -21,18 +21,19 @@ public final class PauseDamage {
    * the cluster's own data, so the active node would load those records again.
    */
   static void requireSafe(CurrentCluster cluster) throws ExplainedException {
-    List<DamagedRecord> dangerous = KnownDamage.behind(cluster.snapshot()).dangerous();
+    List<DamagedRecord> dangerous =
+        KnownDamage.hiddenBy(cluster.snapshot()).recordsThatMayBlockUnseal();
     if (dangerous.isEmpty()) {
       return;
     }
     String wayOut =
         dangerous.stream().allMatch(DamagedRecord::isLease)
             ? "To remove these leases, stop your clients, take a new snapshot, and restore it with 'vault-snapshot restore %s'"
-                .formatted(RestoreDamage.FLAG)
+                .formatted(DamagedRecordsInRestore.SKIP_LEASES_OPTION)
             : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
     throw new ExplainedException(
         "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
-            .formatted(DamagedRecord.list(dangerous), wayOut, KnownDamage.MANUAL));
+            .formatted(DamagedRecord.formatList(dangerous), wayOut, KnownDamage.MANUAL_PAGE));
   }
 
   /**
@@ -44,10 +45,10 @@ public final class PauseDamage {
   public static void requireIntactMounts(
       SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
       throws DamagedArchiveException {
-    List<String> folders = content.mounts().stream().map(older::folderOf).toList();
+    List<String> prefixes = content.mounts().stream().map(older::storagePrefixOf).toList();
     List<DamagedRecord> written =
-        KnownDamage.behind(older.snapshot()).records().stream()
-            .filter(record -> folders.stream().anyMatch(record.key()::startsWith))
+        KnownDamage.hiddenBy(older.snapshot()).records().stream()
+            .filter(record -> prefixes.stream().anyMatch(record.key()::startsWith))
             .filter(record ->
                 record.risk() != DamagedRecord.Risk.OWN_ITEM || isWanted.test(record.path()))
             .toList();
@@ -56,8 +57,9 @@ public final class PauseDamage {
     }
     boolean areItems =
         written.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.OWN_ITEM);
-    throw DamagedArchiveException.ofRecords(
+    throw DamagedArchiveException.withDamagedRecords(
         "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
-            .formatted(DamagedRecord.list(written), areItems ? "these items" : "their mounts"));
+            .formatted(
+                DamagedRecord.formatList(written), areItems ? "these items" : "their mounts"));
   }
 }

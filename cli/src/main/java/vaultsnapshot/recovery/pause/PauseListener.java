@@ -4,35 +4,35 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 
 /** Receives progress events before and during a pause. */
 public interface PauseListener {
-  void reached(Stage stage);
+  void onStage(RestoreStage stage);
 
   /**
    * Called if the timing of autopilot's periodic check couldn't be observed, so the restore can't
    * be timed to avoid Vault's deadlock.
    */
-  void unguarded();
+  void onDeadlockGuardUnavailable();
 
   /** Called when the command waits for these in-flight client requests to finish. */
-  void waitsFor(List<String> requests);
+  void onWaitingForRequests(List<String> requests);
 
   /**
    * Called when the pause is postponed by this long, to let upcoming lease expiries and password
    * rotations finish first.
    */
-  void postponed(Duration time);
+  void onPostponed(Duration time);
 
   /** Called when a restore attempt was aborted because of this cluster activity. */
-  void disturbedBy(Activity activity);
+  void onAttemptAborted(Activity activity);
 
   /**
    * Reports how long the clients have been paused so far. It is called repeatedly during each wait,
    * possibly by several threads at once.
    */
-  void pausedFor(Duration time);
+  void onPausedFor(Duration time);
 
   /**
    * Called when the pause can't be ended yet and the command keeps trying: for the first failure,
@@ -40,5 +40,5 @@ public interface PauseListener {
    *
    * @param first the failure that stopped the restore, if there was one and it wasn't reported yet
    */
-  void cannotEndYet(Optional<Exception> first, IOException reason);
+  void onCannotEndYet(Optional<Exception> first, IOException reason);
 }

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.Polling;
-import vaultsnapshot.recovery.cluster.RunningRequests;
-import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.cluster.InFlightRequests;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.SelfSealedNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
@@ -29,38 +29,39 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
  *
  * @param mounts the mounts that are recovered as a whole
  * @param items the items that are recovered individually
- * @param expected the items that the API must return afterwards
- * @param seesRequests whether the active node lets this command list its in-flight requests
+ * @param expectedItems the items that the API must return afterwards
+ * @param canListInFlightRequests whether the active node lets this command list its in-flight
+ *     requests
  * @param auditDevices the audit devices that the active node must reopen after the restore
- * @param silentStandbys the standbys that are unreachable or sealed
+ * @param unavailableStandbys the standbys that are unreachable or sealed
  */
 public record PausePlan(
     CurrentCluster cluster,
     List<NamespacedMount> mounts,
-    List<MergedItem> items,
-    List<ExpectedItem> expected,
+    List<PauseItem> items,
+    List<ExpectedItem> expectedItems,
     SnapshotMerge merge,
-    boolean seesRequests,
+    boolean canListInFlightRequests,
     List<String> auditDevices,
-    List<Standbys.Problem> silentStandbys,
-    List<SealableNamespace> sealable,
+    List<Standbys.StandbyProblem> unavailableStandbys,
+    List<SelfSealedNamespace> selfSealedNamespaces,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Plans the pause, and runs its preflight checks against the cluster. */
   public static PausePlan of(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
-    return of(cluster, older, content, Polling.REAL_TIME);
+    return of(cluster, older, content, PollingClock.REAL_TIME);
   }
 
   static PausePlan of(
-      CurrentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
+      CurrentCluster cluster, OpenSnapshot older, PauseContent content, PollingClock polling)
       throws IOException, InterruptedException {
     PauseDamage.requireSafe(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
         SnapshotMerge.prepare(cluster.snapshot(), older, content.changes(cluster.mounts()));
     List<Mount> added = mounts.stream().map(NamespacedMount::entry).toList();
-    VaultSession active = ActiveNodeRoute.forPause(cluster.session(), cluster.target());
+    VaultSession active = ActiveNodeRoute.pinForPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
         new ArrayList<>(
             TargetCheck.runAll(
@@ -70,20 +71,21 @@ public record PausePlan(
                     versionOfMerge(cluster, older),
                     MountTableSize.with(cluster.snapshot(), added),
                     cluster.snapshot())));
-    Link link =
-        Link.measure(cluster.session(), cluster.sizeBytes() + merge.addedBytes(), time.clock());
-    PauseSchedule schedule = PauseSchedule.of(cluster, active, link, time);
-    UploadCheck.run(active, link, schedule.countingTime()).ifPresent(warnings::add);
+    NetworkSpeed network =
+        NetworkSpeed.measure(
+            cluster.session(), cluster.sizeBytes() + merge.addedBytes(), polling.clock());
+    PauseSchedule schedule = PauseSchedule.of(cluster, active, network, polling);
+    UploadCheck.run(active, network, schedule.countingTime()).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
         mounts,
         content.items(),
         ExpectedItem.allOf(content, older, cluster.mounts()),
         merge,
-        new RunningRequests(active, time).areVisible(),
+        new InFlightRequests(active, polling).areVisible(),
         AuditDevices.describe(cluster.snapshot()),
-        new Standbys(cluster.session(), cluster.target(), time).findSilent(),
-        SealableNamespace.findAll(cluster.session(), cluster.target()),
+        new Standbys(cluster.session(), cluster.target(), polling).findUnavailable(),
+        SelfSealedNamespace.findAll(cluster.session(), cluster.target()),
         warnings,
         schedule);
   }
@@ -108,12 +110,12 @@ public record PausePlan(
         cluster,
         mounts,
         items,
-        expected,
+        expectedItems,
         merge,
-        seesRequests,
+        canListInFlightRequests,
         auditDevices,
-        silentStandbys,
-        sealable,
+        unavailableStandbys,
+        selfSealedNamespaces,
         warnings,
         schedule.allowingLostWrites());
   }
@@ -126,8 +128,8 @@ public record PausePlan(
    * Returns whether the cluster has OpenBao standbys. They serve reads themselves, and a restore
    * doesn't clear their caches.
    */
-  public boolean hasReadingStandbys() {
-    return target().openBao() && !target().standbys().isEmpty();
+  public boolean standbysServeReads() {
+    return target().isOpenBao() && !target().standbys().isEmpty();
   }
 
   /**
@@ -135,8 +137,8 @@ public record PausePlan(
    * restarted.
    */
   public List<String> cachedItems() {
-    return hasReadingStandbys()
-        ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()
+    return standbysServeReads()
+        ? items.stream().filter(PauseItem::isCachedByStandbys).map(PauseItem::path).toList()
         : List.of();
   }
 }

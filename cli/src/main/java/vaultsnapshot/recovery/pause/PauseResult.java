@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
 
 /**
  * What {@link PausedRestore} has done.
@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.restore.send.Effect;
  *     includes writes only if the user allowed losing them
  */
 public record PauseResult(
-    Effect effect,
+    RestoreEffect effect,
     Optional<Exception> failure,
     PauseState pause,
     Duration length,

@@ -10,14 +10,14 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -39,7 +39,7 @@ public final class PauseRunner implements PauseWriter {
     PauseListener duringRestore();
 
     /** The restore is over, whether or not it has succeeded. */
-    void ended(PauseResult result);
+    void onEnded(PauseResult result);
 
     /**
      * Called after the backup from just before the restore was deleted, because the cluster is
@@ -53,9 +53,9 @@ public final class PauseRunner implements PauseWriter {
      */
     void keptBackup(Path backup, PauseResult result);
 
-    void checking();
+    void onChecking();
 
-    void checked(PauseCheck check, PauseResult result);
+    void onChecked(PauseCheck check, PauseResult result);
 
     /**
      * Called just before the runner throws an exception, if the cluster may already have changed.
@@ -78,28 +78,29 @@ public final class PauseRunner implements PauseWriter {
   }
 
   @Override
-  public RunResult write(Runnable onSent) throws IOException, InterruptedException {
-    try (StagedFile reencrypted = StagedFile.createIn(connection.temporaryFolder())) {
+  public RunResult write(Runnable onMayHaveChanged) throws IOException, InterruptedException {
+    try (StagedFile reencrypted = StagedFile.createIn(connection.temporaryDirectory())) {
       plan.merge().reencryptInto(reencrypted);
-      return pauseAndCheck(onSent);
+      return pauseAndCheck(onMayHaveChanged);
     }
   }
 
-  private RunResult pauseAndCheck(Runnable onSent) throws IOException, InterruptedException {
+  private RunResult pauseAndCheck(Runnable onMayHaveChanged)
+      throws IOException, InterruptedException {
     VaultSession cluster = connection.logIn();
     requireAsPlanned(cluster);
     PausedRestore restore =
-        new PausedRestore(cluster, plan, listener.duringRestore(), Polling.REAL_TIME);
-    ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expected());
+        new PausedRestore(cluster, plan, listener.duringRestore(), PollingClock.REAL_TIME);
+    ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expectedItems());
     Path backup = newBackupFile.run();
     PauseResult result =
         restore.run(
             new PausedRestore.Options(
-                System.getProperty("user.name", ""), backup, connection.temporaryFolder()));
-    listener.ended(result);
-    boolean mayHaveChanged = result.effect() != Effect.UNCHANGED;
+                System.getProperty("user.name", ""), backup, connection.temporaryDirectory()));
+    listener.onEnded(result);
+    boolean mayHaveChanged = result.effect() != RestoreEffect.UNCHANGED;
     if (mayHaveChanged) {
-      onSent.run();
+      onMayHaveChanged.run();
       listener.keptBackup(backup, result);
     } else {
       Files.delete(backup);
@@ -107,9 +108,9 @@ public final class PauseRunner implements PauseWriter {
     }
     try {
       result.requireSuccess();
-      listener.checking();
-      PauseCheck check = PauseCheck.after(cluster, plan, readBack);
-      listener.checked(check, result);
+      listener.onChecking();
+      PauseCheck check = PauseCheck.finishAndVerify(cluster, plan, readBack);
+      listener.onChecked(check, result);
       return resultOf(check, result);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (mayHaveChanged) {
@@ -127,7 +128,7 @@ public final class PauseRunner implements PauseWriter {
     if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {
       return;
     }
-    try (StagedFile file = StagedFile.createIn(connection.temporaryFolder())) {
+    try (StagedFile file = StagedFile.createIn(connection.temporaryDirectory())) {
       UnpackedArchive content = connection.takeSnapshot(cluster, file);
       SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> {}, () -> {}));
       try (OpenSnapshot current = sealed.unsealWith(plan.cluster().snapshot())) {
@@ -141,17 +142,17 @@ public final class PauseRunner implements PauseWriter {
     for (Map.Entry<String, List<String>> problem : check.problems().entrySet()) {
       FullPath path = new FullPath(problem.getKey());
       for (String error : problem.getValue()) {
-        Note reason = Problem.ERROR.note(Printable.line(error));
+        Note reason = ItemProblem.ERROR.note(Printable.escapeLine(error));
         broken.add(new Skip(path, Skip.Category.NEEDS_REPAIR, reason));
       }
     }
     List<Note> notices = new ArrayList<>();
     if (result.hasLostWrites()) {
-      notices.add(Notice.LOST_WRITES.note());
+      notices.add(PlanNotice.LOST_WRITES.note());
     }
     if (result.pause().mayBePaused()
-        || check.standbys().stream().anyMatch(Standbys.Problem::answers)) {
-      notices.add(Notice.CLUSTER_NEEDS_ATTENTION.note());
+        || check.standbys().stream().anyMatch(Standbys.StandbyProblem::responds)) {
+      notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
     }
     return RunResult.of(List.of(), broken, notices);
   }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.cluster.WriteCounters;
 
@@ -28,11 +28,11 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
 public record PauseSchedule(
     Instant plannedAt,
     Duration downloadTime,
-    Link link,
+    NetworkSpeed network,
     int quotas,
     Expiries expiries,
     List<Rotation> rotations,
-    Optional<WriteCounters.Problem> countersProblem,
+    Optional<WriteCounters.UnusableReason> countersProblem,
     boolean mayLoseWrites) {
   private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
 
@@ -66,40 +66,42 @@ public record PauseSchedule(
   private static final int DOWNLOADS_PER_PAUSE = 2;
 
   /** The time that a user is assumed to need to review the plan. */
-  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
 
   /**
    * The longest that the command postpones a pause to find a time without expiries and rotations.
    * The length of the quiet period that the pause needs is added to this limit.
    */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
-  static PauseSchedule of(CurrentCluster cluster, VaultSession active, Link link, Polling time)
+  static PauseSchedule of(
+      CurrentCluster cluster, VaultSession active, NetworkSpeed network, PollingClock polling)
       throws IOException, InterruptedException {
     Expiries expiries = Expiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    Polling serverTime = ServerClock.rough(active, time);
+    PollingClock serverTime = ServerClock.estimate(active, polling);
     Instant now = serverTime.clock().instant();
     Duration download = cluster.downloadTime();
-    int quotas = cluster.limits().limits().size();
+    int quotas = cluster.rateLimits().limits().size();
     PauseSchedule unchecked =
         new PauseSchedule(
-            now, download, link, quotas, expiries, rotations, Optional.empty(), false);
-    if (!unchecked.isBusy()) {
+            now, download, network, quotas, expiries, rotations, Optional.empty(), false);
+    if (!unchecked.expectsExpiries()) {
       return unchecked;
     }
-    Optional<WriteCounters.Problem> problem = WriteCounters.check(active, serverTime);
-    return new PauseSchedule(now, download, link, quotas, expiries, rotations, problem, false);
+    Optional<WriteCounters.UnusableReason> problem =
+        WriteCounters.findUnusableReason(active, serverTime);
+    return new PauseSchedule(now, download, network, quotas, expiries, rotations, problem, false);
   }
 
   PauseSchedule allowingLostWrites() {
     return new PauseSchedule(
-        plannedAt, downloadTime, link, quotas, expiries, rotations, countersProblem, true);
+        plannedAt, downloadTime, network, quotas, expiries, rotations, countersProblem, true);
   }
 
   /** Returns whether a token or lease may expire during the pause. */
-  public boolean isBusy() {
-    return expiries.hasAny(plannedAt, plannedAt.plus(SOON).plus(quietTime()));
+  public boolean expectsExpiries() {
+    return expiries.hasAny(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
   }
 
   /**
@@ -114,7 +116,7 @@ public record PauseSchedule(
    * Returns whether the counters of {@code sys/metrics} can be used to tell lease expiries from
    * other writes.
    */
-  public boolean canCount() {
+  public boolean canUseCounters() {
     return countersProblem.isEmpty() && unknownRotations().isEmpty();
   }
 
@@ -122,18 +124,20 @@ public record PauseSchedule(
    * Returns whether every attempt would be aborted, because leases expire too often to leave a gap,
    * and the metrics counters can't be used to tell expiries from other writes.
    */
-  public boolean isHopeless() {
-    return isBusy() && !canCount() && gap(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
+  public boolean wouldAbortEveryAttempt() {
+    return expectsExpiries()
+        && !canUseCounters()
+        && gap(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
   }
 
   /** Returns whether static roles rotate so often that no pause fits between them. */
-  public boolean meetsRotation() {
-    Instant confirmed = plannedAt.plus(SOON);
+  public boolean cannotAvoidRotation() {
+    Instant confirmed = plannedAt.plus(PLAN_REVIEW_TIME);
     return gap(rotationTimes(confirmed), timeWithoutRotation(), confirmed).isEmpty();
   }
 
   public int attempts() {
-    return isHopeless() ? 1 : ATTEMPTS;
+    return wouldAbortEveryAttempt() ? 1 : ATTEMPTS;
   }
 
   /**
@@ -141,9 +145,9 @@ public record PauseSchedule(
    * other writes. That takes longer, so if no expiry is expected, only the last attempt uses them,
    * in case the cluster writes for a reason that the snapshot didn't show.
    */
-  boolean counts(int attempt, Instant start) {
-    boolean expectsExpiry = isBusy() || expiries.hasAny(start, start.plus(quietTime()));
-    return canCount() && (expectsExpiry || attempt == attempts());
+  boolean usesCounters(int attempt, Instant start) {
+    boolean expectsExpiry = expectsExpiries() || expiries.hasAny(start, start.plus(quietTime()));
+    return canUseCounters() && (expectsExpiry || attempt == attempts());
   }
 
   /**
@@ -153,7 +157,7 @@ public record PauseSchedule(
    */
   Instant start(Instant now) {
     Optional<Instant> withoutRotation = gap(rotationTimes(now), timeWithoutRotation(), now);
-    if (canCount()) {
+    if (canUseCounters()) {
       return withoutRotation.orElse(now);
     }
     return gap(Stream.concat(rotationTimes(now), expiries.busyTimes()), quietTime(), now)
@@ -164,10 +168,10 @@ public record PauseSchedule(
   /** Estimates how long the clients will get errors if the first attempt succeeds. */
   public Duration expectedLength() {
     Duration length =
-        RELOAD_TIME.plus(transferTime()).plus(link.roundTrips(REQUESTS_PER_STAGE + 2 * quotas));
-    return isBusy() && canCount()
-        ? length.plus(lead()).plus(countingTime())
-        : length.plus(link.roundTrips(quotas));
+        RELOAD_TIME.plus(transferTime()).plus(network.roundTrips(REQUESTS_PER_STAGE + 2 * quotas));
+    return expectsExpiries() && canUseCounters()
+        ? length.plus(leadTime()).plus(countingTime())
+        : length.plus(network.roundTrips(quotas));
   }
 
   /**
@@ -175,7 +179,7 @@ public record PauseSchedule(
    * it waits for the current metrics interval to end.
    */
   Duration countingTime() {
-    return isBusy() && canCount() ? MetricsInterval.LENGTH : Duration.ZERO;
+    return expectsExpiries() && canUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
 
   /**
@@ -183,10 +187,10 @@ public record PauseSchedule(
    * are blocked by then. If the pause misses that start, clients stay blocked while it waits for
    * the next interval.
    */
-  Duration lead() {
+  Duration leadTime() {
     return LEAD_MARGIN
-        .plus(QUOTA_TIME.multipliedBy(quotas + ClientPause.ADDED_WAYS_OUT))
-        .plus(link.roundTrips(REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotas));
+        .plus(QUOTA_TIME.multipliedBy(quotas + ClientPause.MAX_UNPAUSE_QUOTAS))
+        .plus(network.roundTrips(REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotas));
   }
 
   /**
@@ -197,7 +201,7 @@ public record PauseSchedule(
     Duration length = expectedLength();
     for (int attempt = 2; attempt <= attempts(); attempt++) {
       length = length.plus(transferTime());
-      if (counts(attempt, plannedAt)) {
+      if (usesCounters(attempt, plannedAt)) {
         length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
       }
     }
@@ -211,8 +215,8 @@ public record PauseSchedule(
   private Duration transferTime() {
     return downloadTime
         .multipliedBy(DOWNLOADS_PER_PAUSE)
-        .plus(link.uploadTime().orElse(Duration.ZERO))
-        .plus(link.roundTrips(REQUESTS_PER_STAGE + quotas));
+        .plus(network.uploadTime().orElse(Duration.ZERO))
+        .plus(network.roundTrips(REQUESTS_PER_STAGE + quotas));
   }
 
   /**
@@ -228,17 +232,17 @@ public record PauseSchedule(
    * counters adds up to two metrics intervals.
    */
   private Duration timeWithoutRotation() {
-    return isBusy() && canCount()
+    return expectsExpiries() && canUseCounters()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
         : quietTime();
   }
 
   private Stream<BusyTime> rotationTimes(Instant now) {
-    Instant end = now.plus(PATIENCE).plus(timeWithoutRotation().multipliedBy(2));
+    Instant end = now.plus(MAX_POSTPONEMENT).plus(timeWithoutRotation().multipliedBy(2));
     return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
   }
 
   private static Optional<Instant> gap(Stream<BusyTime> busyTimes, Duration length, Instant now) {
-    return BusyTime.firstGap(busyTimes, length, now, now.plus(PATIENCE).plus(length));
+    return BusyTime.firstGap(busyTimes, length, now, now.plus(MAX_POSTPONEMENT).plus(length));
   }
 }

@@ -14,8 +14,8 @@ public interface PauseWriter {
   /**
    * Writes the storage records, and returns the problems found afterwards.
    *
-   * @param onSent a callback that the implementation must run once if the cluster may have received
-   *     the records, even if the write then fails
+   * @param onMayHaveChanged a callback that the implementation must run once if the cluster may
+   *     have received the records, even if the write then fails
    */
-  RunResult write(Runnable onSent) throws IOException, InterruptedException;
+  RunResult write(Runnable onMayHaveChanged) throws IOException, InterruptedException;
 }

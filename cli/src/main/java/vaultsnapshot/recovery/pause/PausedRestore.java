@@ -26,24 +26,24 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.RateLimits;
-import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.restore.DiskSync;
-import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.restore.send.Restore;
-import vaultsnapshot.recovery.restore.send.Stage;
-import vaultsnapshot.recovery.restore.send.TickGuard;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.Pinning;
+import vaultsnapshot.vault.SessionPinning;
 import vaultsnapshot.vault.SnapshotApi;
 
 /**
@@ -71,7 +71,7 @@ public final class PausedRestore {
   private static final long SPARE_BYTES = 32L << 20;
 
   private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
 
   /**
@@ -89,8 +89,8 @@ public final class PausedRestore {
 
   private final PausePlan plan;
   private final PauseListener listener;
-  private final Polling time;
-  private Effect effect = Effect.UNCHANGED;
+  private final PollingClock time;
+  private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
   /**
    * The cluster activity that the last check for late writes found. Volatile, because the HTTP
@@ -106,13 +106,14 @@ public final class PausedRestore {
    * @param backup an existing file, which receives a snapshot of the cluster from just before the
    *     restore
    */
-  public record Options(String user, Path backup, Path temporaryFolder) {}
+  public record Options(String user, Path backup, Path temporaryDirectory) {}
 
-  public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
+  public PausedRestore(
+      VaultSession cluster, PausePlan plan, PauseListener listener, PollingClock polling) {
     this.anyNode = cluster;
     this.plan = plan;
     this.listener = listener;
-    this.time = time;
+    this.time = polling;
   }
 
   /**
@@ -120,18 +121,22 @@ public final class PausedRestore {
    * is always ended, unless no node can be reached.
    */
   public PauseResult run(Options options) {
-    Polling serverTime;
+    PollingClock serverTime;
     String tokenName;
-    TickGuard guard;
-    VaultSession beforePause;
+    AutopilotTickGuard guard;
+    VaultSession pinnedSession;
     try {
       requireSpace(options);
-      tokenName = ClientPause.checkToken(anyNode, plan.cluster().limits());
-      beforePause = secureConnections();
+      tokenName = ClientPause.requireCapableToken(anyNode, plan.cluster().rateLimits());
+      pinnedSession = pinToActiveNode();
       guard =
-          TickGuard.observe(
-              beforePause, plan.target(), plan.schedule().link(), listener::unguarded, time);
-      serverTime = awaitStart(beforePause);
+          AutopilotTickGuard.observe(
+              pinnedSession,
+              plan.target(),
+              plan.schedule().network(),
+              listener::onDeadlockGuardUnavailable,
+              time);
+      serverTime = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, Activity.NONE);
@@ -139,24 +144,33 @@ public final class PausedRestore {
     Instant since = time.clock().instant();
     ClientPause pause =
         ClientPause.of(
-            plan.cluster().limits(), "%s (token '%s')".formatted(options.user(), tokenName), since);
-    Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
-    Polling polling =
-        new Polling(
+            plan.cluster().rateLimits(),
+            "%s (token '%s')".formatted(options.user(), tokenName),
+            since);
+    Runnable reportProgress =
+        () -> listener.onPausedFor(Duration.between(since, time.clock().instant()));
+    PollingClock polling =
+        new PollingClock(
             serverTime.clock(),
             duration -> {
-              tick.run();
+              reportProgress.run();
               time.sleeper().sleep(duration);
             });
     Optional<Exception> failure = Optional.empty();
     try {
-      listener.reached(Stage.PAUSING);
+      listener.onStage(RestoreStage.PAUSING);
       // Use the session that waits when it is rate limited, because the cluster's own quotas can
       // refuse the first request. That request exempts the paths that the pause needs.
-      pause.begin(DataApi.of(beforePause, "").within(ANSWER_LIMIT));
+      pause.begin(DataApi.of(pinnedSession, "").withTimeout(RESPONSE_TIMEOUT));
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
-      sendUntilQuiet(beforePause.with(RateLimitWait.none()), pause, guard, options, polling, tick);
+      restoreWithRetries(
+          pinnedSession.withRateLimitWait(RateLimitWait.none()),
+          pause,
+          guard,
+          options,
+          polling,
+          reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException first) {
@@ -173,25 +187,27 @@ public final class PausedRestore {
    */
   private void requireSpace(Options options) throws IOException {
     long size = plan.cluster().sizeBytes();
-    Path folder = options.backup().toAbsolutePath().resolveSibling("");
+    Path directory = options.backup().toAbsolutePath().resolveSibling("");
     boolean isSameDisk =
-        Files.getAttribute(folder, "unix:dev")
-            .equals(Files.getAttribute(options.temporaryFolder(), "unix:dev"));
+        Files.getAttribute(directory, "unix:dev")
+            .equals(Files.getAttribute(options.temporaryDirectory(), "unix:dev"));
     requireSpace(
-        folder,
+        directory,
         isSameDisk ? 3 * size : size,
         "Free up space, or run the command in another directory");
     requireSpace(
-        options.temporaryFolder(), 2 * size, "Free up space, or set TMPDIR to another directory");
+        options.temporaryDirectory(),
+        2 * size,
+        "Free up space, or set TMPDIR to another directory");
   }
 
-  private static void requireSpace(Path folder, long bytes, String remedy)
+  private static void requireSpace(Path directory, long bytes, String remedy)
       throws ExplainedException {
-    long free = folder.toFile().getUsableSpace();
+    long free = directory.toFile().getUsableSpace();
     if (free < bytes + SPARE_BYTES) {
       throw new ExplainedException(
           "This recovery needs %s of disk space in %s, but only %s are free. %s."
-              .formatted(Amounts.size(bytes + SPARE_BYTES), folder, Amounts.size(free), remedy));
+              .formatted(Amounts.size(bytes + SPARE_BYTES), directory, Amounts.size(free), remedy));
     }
   }
 
@@ -199,15 +215,15 @@ public final class PausedRestore {
    * Returns a session whose requests all reach the active node, with its connections already open.
    * This runs before the pause, so that finding that node adds no downtime.
    */
-  private VaultSession secureConnections() throws IOException, InterruptedException {
+  private VaultSession pinToActiveNode() throws IOException, InterruptedException {
     if (plan.target().standbys().isEmpty()) {
       return anyNode;
     }
     // The result isn't needed. This call teaches the client which node addresses time out, so that
     // it tries them last when it looks for the active node after the restore.
     anyNode.vault().findActiveNode(plan.target().addresses());
-    VaultSession pinned = ActiveNodeRoute.forPause(anyNode, plan.target());
-    Pinning.openConnections(pinned, CONNECTIONS);
+    VaultSession pinned = ActiveNodeRoute.pinForPause(anyNode, plan.target());
+    SessionPinning.openConnections(pinned, CONNECTIONS);
     return pinned;
   }
 
@@ -215,83 +231,85 @@ public final class PausedRestore {
    * Waits for the scheduled start of the pause, while clients can still work. Returns a time source
    * that follows the server's clock.
    */
-  private Polling awaitStart(VaultSession beforePause) throws IOException, InterruptedException {
-    checkCluster(beforePause);
-    Polling serverTime = ServerClock.rough(beforePause, time);
+  private PollingClock awaitStart(VaultSession pinnedSession)
+      throws IOException, InterruptedException {
+    checkCluster(pinnedSession);
+    PollingClock serverTime = ServerClock.estimate(pinnedSession, time);
     Instant now = serverTime.clock().instant();
     Instant start = plan.schedule().start(now);
     if (start.isAfter(now)) {
-      listener.postponed(Duration.between(now, start));
+      listener.onPostponed(Duration.between(now, start));
       time.sleeper().sleep(Duration.between(now, start));
-      checkCluster(beforePause);
+      checkCluster(pinnedSession);
     }
-    if (plan.schedule().counts(1, start)) {
+    if (plan.schedule().usesCounters(1, start)) {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
-      serverTime = ServerClock.exact(beforePause, time);
-      Duration lead = plan.schedule().lead();
+      serverTime = ServerClock.measure(pinnedSession, time);
+      Duration lead = plan.schedule().leadTime();
       time.sleeper().sleep(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
-      requirePlannedLimits(beforePause);
+      requirePlannedLimits(pinnedSession);
     }
     return serverTime;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
-  private void checkCluster(VaultSession beforePause) throws IOException, InterruptedException {
+  private void checkCluster(VaultSession pinnedSession) throws IOException, InterruptedException {
     // Wait for in-flight requests before the pause too, so that a request that never ends is found
     // without any downtime.
-    new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
-    requirePlannedLimits(beforePause);
-    ClientPause.checkToken(beforePause, plan.cluster().limits());
+    new InFlightRequests(pinnedSession, time).awaitEnd(listener::onWaitingForRequests);
+    requirePlannedLimits(pinnedSession);
+    ClientPause.requireCapableToken(pinnedSession, plan.cluster().rateLimits());
   }
 
-  private void requirePlannedLimits(VaultSession beforePause)
+  private void requirePlannedLimits(VaultSession pinnedSession)
       throws IOException, InterruptedException {
-    ClientPause.requireNone(DataApi.of(beforePause, ""));
-    if (!RateLimits.read(DataApi.of(beforePause, "")).equals(plan.cluster().limits())) {
+    ClientPause.requireNone(DataApi.of(pinnedSession, ""));
+    if (!RateLimits.read(DataApi.of(pinnedSession, "")).equals(plan.cluster().rateLimits())) {
       throw new ExplainedException(
           "Vault's rate limits have changed since the plan was made. Run the command again.");
     }
   }
 
-  private void sendUntilQuiet(
+  private void restoreWithRetries(
       VaultSession cluster,
       ClientPause pause,
-      TickGuard guard,
+      AutopilotTickGuard guard,
       Options options,
-      Polling serverTime,
-      Runnable tick)
+      PollingClock serverTime,
+      Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
     for (int attempt = 1; attempt <= schedule.attempts(); attempt++) {
       if (attempt > 1) {
-        listener.reached(Stage.REPEATING);
+        listener.onStage(RestoreStage.REPEATING);
       }
-      new RunningRequests(cluster, serverTime).awaitEnd(listener::waitsFor);
+      new InFlightRequests(cluster, serverTime).awaitEnd(listener::onWaitingForRequests);
       boolean despiteWrites = schedule.mayLoseWrites() && attempt == schedule.attempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
-          new Restore(cluster, plan.target(), schedule.link(), listener::reached, serverTime);
-      try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
-          LateWriteCheck look =
+          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, serverTime);
+      try (StagedFile merged = StagedFile.createIn(options.temporaryDirectory());
+          LateWriteCheck lateWrites =
               new LateWriteCheck(
-                  cluster, serverTime, guard, schedule.link(), plan.cluster().mounts().all())) {
-        if (schedule.counts(attempt, serverTime.clock().instant())) {
-          look.startCounting();
+                  cluster, serverTime, guard, schedule.network(), plan.cluster().mounts().all())) {
+        if (schedule.usesCounters(attempt, serverTime.clock().instant())) {
+          lateWrites.startCounting();
         }
-        LateWriteCheck.Baseline snapshot = takeSnapshot(cluster, options, merged, tick);
-        pause.requireIntact(DataApi.of(cluster, "").within(ANSWER_LIMIT));
-        IoRunnable lateWriteCheck = () -> requireQuiet(look.since(snapshot), despiteWrites);
+        LateWriteCheck.Baseline snapshot = takeSnapshot(cluster, options, merged, reportProgress);
+        pause.requireIntact(DataApi.of(cluster, "").withTimeout(RESPONSE_TIMEOUT));
+        IoRunnable lateWriteCheck =
+            () -> requireQuiet(lateWrites.readActivitySince(snapshot), despiteWrites);
         restore.apply(
-            () -> new ProgressInputStream(merged.open(), _ -> tick.run()),
+            () -> new ProgressInputStream(merged.open(), _ -> reportProgress.run()),
             merged.sizeBytes(),
             false,
             lateWriteCheck);
-        restore.requireActiveNode();
+        restore.requireActiveNodeIfSelfSealed();
         return;
       } catch (NotQuietException refused) {
-        listener.disturbedBy(activity);
+        listener.onAttemptAborted(activity);
       } finally {
         effect = restore.effect();
       }
@@ -305,13 +323,14 @@ public final class PausedRestore {
    * snapshot with the recovered data merged in. Returns the baseline for the check for late writes.
    */
   private LateWriteCheck.Baseline takeSnapshot(
-      VaultSession cluster, Options options, StagedFile merged, Runnable tick)
+      VaultSession cluster, Options options, StagedFile merged, Runnable reportProgress)
       throws IOException, InterruptedException {
-    try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
+    try (StagedFile fresh = StagedFile.createIn(options.temporaryDirectory())) {
       UnpackedArchive content =
-          new SnapshotApi(cluster.within(DOWNLOAD_LIMIT))
-              .download(_ -> tick.run(), archive -> new UnpackedArchive(archive, fresh));
-      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
+          new SnapshotApi(cluster.withTimeout(DOWNLOAD_LIMIT))
+              .download(_ -> reportProgress.run(), archive -> new UnpackedArchive(archive, fresh));
+      SealedSnapshot sealed =
+          new SealedSnapshot(() -> content.open(_ -> reportProgress.run(), () -> {}));
       try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
@@ -328,7 +347,7 @@ public final class PausedRestore {
   private void writeBackup(OpenSnapshot paused, Path backup) throws IOException {
     try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
       plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
-      DiskSync.file(backup);
+      DiskSync.syncFile(backup);
     } catch (ClosedByInterruptException | ExplainedException | FileSystemException known) {
       throw known;
     } catch (IOException refused) {
@@ -347,16 +366,19 @@ public final class PausedRestore {
   }
 
   /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
-  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Polling polling) {
+  private PauseState endPause(
+      ClientPause pause, Optional<Exception> failure, PollingClock polling) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
-    listener.reached(interrupted ? Stage.ENDING_PAUSE_FIRST : Stage.ENDING_PAUSE);
+    listener.onStage(interrupted ? RestoreStage.ENDING_PAUSE_FIRST : RestoreStage.ENDING_PAUSE);
     Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
     // If the node may have received the snapshot without applying it yet, wait first. The snapshot
     // contains the pause's quota configuration, so a restore that begins later would undo ending
     // the pause.
     Duration wait =
-        effect == Effect.UNCHANGED || effect == Effect.APPLIED ? Duration.ZERO : RESTORE_START;
+        effect == RestoreEffect.UNCHANGED || effect == RestoreEffect.APPLIED
+            ? Duration.ZERO
+            : RESTORE_START;
     boolean reported = false;
     boolean wasDenied = false;
     PauseState state = PauseState.UNKNOWN;
@@ -365,23 +387,26 @@ public final class PausedRestore {
         polling.sleeper().sleep(wait);
         // Wait and retry if a request is rate limited. The pause exempts these requests, but the
         // restore brings back the cluster's own quotas.
-        VaultSession limited = anyNode.with(RateLimitWait.upTo(ANSWER_LIMIT));
+        VaultSession limited = anyNode.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
         ActiveNode active =
-            limited.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+            limited.withTimeout(RESTORE_START).vault().findActiveNode(plan.target().addresses());
         List<VaultException> denials = new ArrayList<>();
-        state = pause.end(DataApi.of(limited.at(active), "").within(ANSWER_LIMIT), denials::add);
+        state =
+            pause.end(
+                DataApi.of(limited.withActiveNode(active), "").withTimeout(RESPONSE_TIMEOUT),
+                denials::add);
         if (denials.isEmpty()) {
           return state;
         }
         throw denials.getFirst();
       } catch (InterruptedException again) {
-        listener.reached(Stage.ENDING_PAUSE_FIRST);
+        listener.onStage(RestoreStage.ENDING_PAUSE_FIRST);
         limit = time.clock().instant().plus(INTERRUPTED_LIMIT);
       } catch (IOException reason) {
         // A 403 needs an administrator, so report it even after another failure.
         boolean isDenied = reason instanceof VaultException.PermissionDenied;
         if (!reported || (isDenied && !wasDenied)) {
-          listener.cannotEndYet(reported ? Optional.empty() : failure, reason);
+          listener.onCannotEndYet(reported ? Optional.empty() : failure, reason);
         }
         reported = true;
         wasDenied |= isDenied;

@@ -8,8 +8,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
@@ -27,12 +27,12 @@ public final class RestoredMount {
    */
   public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
     if (!plugins.isKnown()) {
-      return Optional.of(Problem.PLUGINS_UNREADABLE.note());
+      return Optional.of(ItemProblem.PLUGINS_UNREADABLE.note());
     }
-    if (mount.isBuiltIn() || plugins.has(Plugin.of(mount))) {
+    if (mount.needsNoCatalogEntry() || plugins.has(Plugin.of(mount))) {
       return Optional.empty();
     }
-    return Optional.of(Problem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
+    return Optional.of(ItemProblem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
   }
 
   /**
@@ -40,11 +40,11 @@ public final class RestoredMount {
    * and rotates the passwords of its static roles and LDAP libraries. Returns a message with a
    * remedy for each problem.
    */
-  public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
-    List<String> problems = new ArrayList<>(announce(api, mount));
+  public static List<String> finishRecovery(DataApi api, Mount mount) throws InterruptedException {
+    List<String> problems = new ArrayList<>(loadOnStandbysAndCheck(api, mount));
     try {
       if (problems.isEmpty() && mount.type().equals("database")) {
-        problems.addAll(connect(api, mount.path()));
+        problems.addAll(testConnection(api, mount.path()));
       }
       // Rotate all static roles, because their passwords may have changed between the snapshot and
       // the mount's deletion.
@@ -52,7 +52,7 @@ public final class RestoredMount {
         for (String role :
             listRecursively(
                 api, mount.path() + RotatingEngine.of(mount).orElseThrow().apiPrefix())) {
-          rotate(api, mount.path(), role).ifPresent(problems::add);
+          rotatePassword(api, mount.path(), role).ifPresent(problems::add);
         }
       }
       if (StalePasswords.hasLibraries(mount)) {
@@ -61,7 +61,7 @@ public final class RestoredMount {
         }
       }
     } catch (VaultException failure) {
-      problems.add(unchecked(mount, failure));
+      problems.add(uncheckedMessage(mount, failure));
     }
     return problems;
   }
@@ -81,11 +81,11 @@ public final class RestoredMount {
   }
 
   /** Makes OpenBao standbys load a mount, and checks that it responds. */
-  static List<String> announce(DataApi api, Mount mount) throws InterruptedException {
+  static List<String> loadOnStandbysAndCheck(DataApi api, Mount mount) throws InterruptedException {
     try {
       // OpenBao standbys notice a mount only when its mount table entry is written, so tune it
       // without changing anything.
-      JsonObject unchanged = Json.of("description", mount.description().get("description"));
+      JsonObject unchanged = Json.of("description", mount.tableEntry().get("description"));
       api.write("sys/mounts/" + mount.path() + "tune", unchanged);
       Optional<String> error = MountCheck.findError(api, mount.path());
       if (error.isPresent()) {
@@ -95,11 +95,11 @@ public final class RestoredMount {
       }
       return List.of();
     } catch (VaultException failure) {
-      return List.of(unchecked(mount, failure));
+      return List.of(uncheckedMessage(mount, failure));
     }
   }
 
-  private static String unchecked(Mount mount, VaultException failure) {
+  private static String uncheckedMessage(Mount mount, VaultException failure) {
     return "%s couldn't be checked: %s. Send the mount a request to confirm that it works. If you run OpenBao, restart the standby nodes before that test."
         .formatted(mount.path(), failure.getMessage());
   }
@@ -108,7 +108,7 @@ public final class RestoredMount {
    * Rotates a static role's password, so that Vault and the external system agree on it again.
    * Returns an error message if that fails.
    */
-  public static Optional<String> rotate(DataApi api, String mount, String role)
+  public static Optional<String> rotatePassword(DataApi api, String mount, String role)
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;
     try {
@@ -117,7 +117,7 @@ public final class RestoredMount {
     } catch (VaultException failure) {
       return Optional.of(
           "The static role %s in the mount %s may return an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
-              .formatted(role, mount, failure.getMessage(), api.arguments(path)));
+              .formatted(role, mount, failure.getMessage(), api.vaultCliArguments(path)));
     }
   }
 
@@ -153,11 +153,11 @@ public final class RestoredMount {
     }
   }
 
-  private static List<String> connect(DataApi api, String mount)
+  private static List<String> testConnection(DataApi api, String mount)
       throws VaultException, InterruptedException {
     List<String> problems = new ArrayList<>();
     for (String name : api.list(mount + "config")) {
-      connect(api, mount, name).ifPresent(problems::add);
+      testConnection(api, mount, name).ifPresent(problems::add);
     }
     return problems;
   }
@@ -165,7 +165,7 @@ public final class RestoredMount {
   /**
    * Resets a database connection, to test whether the password from the snapshot is still valid.
    */
-  static Optional<String> connect(DataApi api, String mount, String name)
+  static Optional<String> testConnection(DataApi api, String mount, String name)
       throws InterruptedException {
     try {
       api.write(mount + "reset/" + name, new JsonObject());
@@ -174,7 +174,7 @@ public final class RestoredMount {
       String path = mount + "config/" + name;
       return Optional.of(
           "%s can't connect to its database: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
-              .formatted(path, failure.getMessage(), api.arguments(path)));
+              .formatted(path, failure.getMessage(), api.vaultCliArguments(path)));
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -43,11 +43,11 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
     for (NamespacedMount mount : mounts.all()) {
       RotatingEngine engine = RotatingEngine.of(mount.entry()).orElse(null);
       if (engine != null) {
-        String folder = mounts.folderOf(mount) + engine.storagePrefix();
+        String prefix = mounts.storagePrefixOf(mount) + engine.storagePrefix();
         snapshot.scan(
-            List.of(folder),
+            List.of(prefix),
             (key, content) -> {
-              String path = mount.pathText() + engine.apiPrefix() + key.substring(folder.length());
+              String path = mount.pathText() + engine.apiPrefix() + key.substring(prefix.length());
               all.add(read(path, content, engine.delay()));
             });
       }
@@ -59,7 +59,8 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
     return all;
   }
 
-  static Rotation read(String path, Content<byte[]> content, Duration delay) throws IOException {
+  static Rotation read(String path, LazyContent<byte[]> content, Duration delay)
+      throws IOException {
     try {
       JsonObject stored = StoredJson.parse(path, content.read());
       JsonObject account = Json.objectOrEmpty(stored, "static_account");

@@ -13,10 +13,10 @@ public sealed interface FieldDiff {
    * A change to a list or a map, such as {@code token_policies}, shown as the removed and the added
    * elements.
    */
-  record Members(String name, List<String> removed, List<String> added) implements FieldDiff {}
+  record Elements(String name, List<String> removed, List<String> added) implements FieldDiff {}
 
   /** A change to a policy document. The text is empty for a policy that doesn't exist. */
-  record Document(String name, String before, String after) implements FieldDiff {}
+  record PolicyDocument(String name, String before, String after) implements FieldDiff {}
 
   /**
    * A change that is shown without its values, because the field is secret or isn't known to be

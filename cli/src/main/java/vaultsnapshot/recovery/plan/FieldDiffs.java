@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.AuthKind;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * Describes differing fields for a plan. Plans end up in tickets and pull requests, so a value
@@ -60,8 +60,8 @@ public final class FieldDiffs {
 
   private FieldDiffs() {}
 
-  public static List<FieldDiff> between(Fields rules, JsonObject current, JsonObject wanted) {
-    return rules.differing(current, wanted).stream()
+  public static List<FieldDiff> between(FieldRules rules, JsonObject current, JsonObject wanted) {
+    return rules.differingFields(current, wanted).stream()
         .map(field -> of(rules, field, rules.valueOf(current, field), rules.valueOf(wanted, field)))
         .toList();
   }
@@ -70,14 +70,14 @@ public final class FieldDiffs {
    * Returns the fields that a reviewer needs to see when an item is recreated: its policy document,
    * its attached policies, and restrictions such as {@code bound_cidrs} or {@code allowed_domains}.
    */
-  public static List<FieldDiff> ofCreated(Fields rules, JsonObject wanted) {
+  public static List<FieldDiff> ofCreated(FieldRules rules, JsonObject wanted) {
     return between(rules, Json.of(), wanted).stream()
         .filter(field ->
-            field instanceof FieldDiff.Document
+            field instanceof FieldDiff.PolicyDocument
                 || POLICIES.matcher(field.name()).matches()
-                || isMappedPolicies(field)
+                || isGitHubPolicies(field)
                 || isRadiusPolicies(field)
-                || isBinding(field))
+                || isRoleConstraint(field))
         .toList();
   }
 
@@ -85,7 +85,7 @@ public final class FieldDiffs {
    * Returns whether a field has a GitHub team's or user's policies. Any other field with this name
    * is sensitive.
    */
-  public static boolean isMappedPolicies(FieldDiff field) {
+  public static boolean isGitHubPolicies(FieldDiff field) {
     return field instanceof FieldDiff.Value && field.name().equals(AuthKind.GITHUB_POLICIES);
   }
 
@@ -98,7 +98,7 @@ public final class FieldDiffs {
   }
 
   /** Returns whether a field limits who may log in with a role, or what the role may issue. */
-  public static boolean isBinding(FieldDiff field) {
+  public static boolean isRoleConstraint(FieldDiff field) {
     return BINDING.matcher(field.name()).matches() && !POLICIES.matcher(field.name()).matches();
   }
 
@@ -129,13 +129,14 @@ public final class FieldDiffs {
     }
     return change.removed().isEmpty() && change.added().isEmpty()
         ? new FieldDiff.Sensitive(change.name(), FieldDiff.Edit.CHANGE)
-        : new FieldDiff.Members(change.name(), change.removed(), change.added());
+        : new FieldDiff.Elements(change.name(), change.removed(), change.added());
   }
 
-  private static FieldDiff of(Fields rules, String field, JsonElement current, JsonElement wanted) {
-    String name = Fields.apiName(field);
+  private static FieldDiff of(
+      FieldRules rules, String field, JsonElement current, JsonElement wanted) {
+    String name = FieldRules.planName(field);
     if (rules.document().equals(Optional.of(field))) {
-      return new FieldDiff.Document(name, text(current), text(wanted));
+      return new FieldDiff.PolicyDocument(name, text(current), text(wanted));
     }
     if (rules.shown().contains(field)) {
       return of(rules.describe(field, current, wanted));
@@ -153,7 +154,7 @@ public final class FieldDiffs {
     if (current.isJsonPrimitive() || wanted.isJsonPrimitive()) {
       return new FieldDiff.Value(name, value(name, current, wanted), value(name, wanted, current));
     }
-    return new FieldDiff.Members(name, onlyIn(current, wanted), onlyIn(wanted, current));
+    return new FieldDiff.Elements(name, onlyIn(current, wanted), onlyIn(wanted, current));
   }
 
   private static FieldDiff sensitive(String name, boolean isSet, boolean willBeSet) {

@@ -20,28 +20,33 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
    * scripts depend on them.
    */
   public sealed interface Code
-      permits SideEffect, Omission, Problem, Notice, SnapshotWarning, MergeSkipReason {
+      permits SideEffect,
+          IntendedOmission,
+          ItemProblem,
+          PlanNotice,
+          SnapshotWarning,
+          MergeSkipReason {
     String name();
 
     default Note note(Object... values) {
-      return listing(List.of(values));
+      return noteWithValues(List.of(values));
     }
 
-    default Note listing(Collection<?> values) {
+    default Note noteWithValues(Collection<?> values) {
       return new Note(this, List.of(), values.stream().map(String::valueOf).toList());
     }
 
-    default Note about(FullPath path, Object... values) {
+    default Note noteAbout(FullPath path, Object... values) {
       return new Note(this, List.of(path), note(values).values());
     }
 
-    default Note about(Collection<FullPath> paths) {
+    default Note noteAbout(Collection<FullPath> paths) {
       return new Note(this, List.copyOf(paths), List.of());
     }
 
     /** Returns a list of one note with these values, or an empty list if there are no values. */
-    default List<Note> ifAny(Collection<?> values) {
-      return values.isEmpty() ? List.of() : List.of(listing(values));
+    default List<Note> noteIfAny(Collection<?> values) {
+      return values.isEmpty() ? List.of() : List.of(noteWithValues(values));
     }
   }
 
@@ -53,7 +58,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     InvalidArgument(Code code) {
       super(
           "the note '%s' has a missing or invalid value"
-              .formatted(RecordJson.label((Enum<?>) code)));
+              .formatted(RecordJson.jsonName((Enum<?>) code)));
     }
   }
 
@@ -74,11 +79,11 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   }
 
   public long number(int index) {
-    return Long.parseLong(matching(index, "\\d{1,18}"));
+    return Long.parseLong(textMatching(index, "\\d{1,18}"));
   }
 
   boolean flag(int index) {
-    return Boolean.parseBoolean(matching(index, "true|false"));
+    return Boolean.parseBoolean(textMatching(index, "true|false"));
   }
 
   public <T extends Enum<T>> T constant(int index, Class<T> type) {
@@ -88,7 +93,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
         .orElseThrow(() -> new InvalidArgument(code));
   }
 
-  private String matching(int index, String pattern) {
+  private String textMatching(int index, String pattern) {
     if (!text(index).matches(pattern)) {
       throw new InvalidArgument(code);
     }
@@ -116,17 +121,19 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return is(SideEffect.KEEPS_VERSION) && values.size() > 1;
   }
 
-  /** Returns whether this note has the marker {@link Notice#IN_OTHER_NAMESPACE}. */
+  /** Returns whether this note has the marker {@link PlanNotice#IN_OTHER_NAMESPACE}. */
   public boolean isInOtherNamespace() {
-    return (is(Notice.WITHOUT_KV_HISTORY)
-            || is(Notice.WITHOUT_PKI_HISTORY)
-            || is(Notice.WITHOUT_WRAPPING_KEY))
+    return (is(PlanNotice.WITHOUT_KV_HISTORY)
+            || is(PlanNotice.WITHOUT_PKI_HISTORY)
+            || is(PlanNotice.WITHOUT_WRAPPING_KEY))
         && !values.isEmpty();
   }
 
   /** Returns whether this note only helps somebody who has mistyped a path. */
   public boolean isSpellingHint() {
-    return is(Problem.PATH_SYNTAX) || is(Problem.SIMILAR_PATHS) || is(Problem.SAME_NAME_ELSEWHERE);
+    return is(ItemProblem.PATH_SYNTAX)
+        || is(ItemProblem.SIMILAR_PATHS)
+        || is(ItemProblem.SAME_NAME_ELSEWHERE);
   }
 
   public boolean is(Code other) {

@@ -10,10 +10,12 @@ public final class NoteValues {
   /**
    * The values of {@link SnapshotWarning#OTHER_SEAL_KEY}.
    *
-   * @param witness the snapshot that has the other key
-   * @param isInS3 whether both snapshots are in S3, which shows that the witness is the earlier one
+   * @param referenceSnapshot the snapshot that has the other key
+   * @param isInS3 whether both snapshots are in S3, which shows that the reference snapshot is the
+   *     earlier one
    */
-  public record OtherSealKey(String key, String witness, String otherKey, boolean isInS3) {
+  public record OtherSealKey(
+      String key, String referenceSnapshot, String otherKey, boolean isInS3) {
     public static OtherSealKey of(Note note) {
       return new OtherSealKey(note.text(0), note.text(1), note.text(2), note.flag(3));
     }
@@ -22,9 +24,9 @@ public final class NoteValues {
   /**
    * The values of {@link SnapshotWarning#SEAL_KEY_NOT_COMPARED}.
    *
-   * @param witness the snapshot that couldn't be read; empty if the listing failed
+   * @param referenceSnapshot the snapshot that couldn't be read; empty if the listing failed
    */
-  public record UncomparedSealKey(String key, String witness, String error) {
+  public record UncomparedSealKey(String key, String referenceSnapshot, String error) {
     public static UncomparedSealKey of(Note note) {
       return new UncomparedSealKey(note.text(0), note.text(1), note.text(2));
     }
@@ -61,14 +63,15 @@ public final class NoteValues {
     }
   }
 
-  /** The values of {@link Problem#VERSION_STILL_HELD}. */
-  public record StillHeld(String version, boolean needsUndelete, boolean needsRollback) {
-    public static StillHeld of(Note note) {
-      return new StillHeld(note.text(0), note.flag(1), note.flag(2));
+  /** The values of {@link ItemProblem#VERSION_STILL_HELD}. */
+  public record RetainedVersionValues(
+      String version, boolean needsUndelete, boolean needsRollback) {
+    public static RetainedVersionValues of(Note note) {
+      return new RetainedVersionValues(note.text(0), note.flag(1), note.flag(2));
     }
 
     public Note note() {
-      return Problem.VERSION_STILL_HELD.note(version, needsUndelete, needsRollback);
+      return ItemProblem.VERSION_STILL_HELD.note(version, needsUndelete, needsRollback);
     }
   }
 }

@@ -10,10 +10,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param excluded the paths that the user has excluded. Nothing that involves these items is
  *     written
- * @param unlisted the paths that are left out because the saved plan being applied doesn't list
- *     them. These items aren't written themselves, but the listed changes can still involve them
+ * @param notInSavedPlan the paths that are left out because the saved plan being applied doesn't
+ *     list them. These items aren't written themselves, but the listed changes can still involve
+ *     them
  */
-public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> unlisted) {
+public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> notInSavedPlan) {
   public static final PathsLeftOut NOTHING = excluding(Set.of());
 
   public static PathsLeftOut excluding(Set<FullPath> paths) {
@@ -21,15 +22,16 @@ public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> unlisted) {
   }
 
   public boolean contains(FullPath path) {
-    return excluded.contains(path) || unlisted.contains(path);
+    return excluded.contains(path) || notInSavedPlan.contains(path);
   }
 
   public Set<FullPath> all() {
-    return union(excluded, unlisted);
+    return union(excluded, notInSavedPlan);
   }
 
   public PathsLeftOut and(PathsLeftOut other) {
-    return new PathsLeftOut(union(excluded, other.excluded), union(unlisted, other.unlisted));
+    return new PathsLeftOut(
+        union(excluded, other.excluded), union(notInSavedPlan, other.notInSavedPlan));
   }
 
   private static Set<FullPath> union(Set<FullPath> one, Set<FullPath> other) {

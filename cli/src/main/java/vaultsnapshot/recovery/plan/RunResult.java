@@ -40,7 +40,7 @@ public record RunResult(
       Collection<FullPath> written, List<Skip> remaining, List<Note> notices) {
     boolean hasFailed =
         remaining.stream().anyMatch(Skip::isFailure)
-            || notices.stream().anyMatch(note -> note.is(Notice.CLUSTER_NEEDS_ATTENTION));
+            || notices.stream().anyMatch(note -> note.is(PlanNotice.CLUSTER_NEEDS_ATTENTION));
     Set<FullPath> failed =
         remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
     return new RunResult(
@@ -58,11 +58,11 @@ public record RunResult(
     return new RunResult(Status.UNFINISHED, written, remaining, notices);
   }
 
-  public RunResult leaving(List<Skip> more) {
-    return and(of(List.of(), more, List.of()));
+  public RunResult withRemaining(List<Skip> more) {
+    return mergedWith(of(List.of(), more, List.of()));
   }
 
-  public RunResult and(RunResult other) {
+  public RunResult mergedWith(RunResult other) {
     return of(
         Stream.concat(written.stream(), other.written.stream()).toList(),
         Stream.concat(remaining.stream(), other.remaining.stream()).toList(),

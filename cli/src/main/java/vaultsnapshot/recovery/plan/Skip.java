@@ -42,15 +42,15 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     this(path, category, List.of(reason));
   }
 
-  public boolean has(Note.Code code) {
+  public boolean hasReason(Note.Code code) {
     return reasons.stream().anyMatch(note -> note.is(code));
   }
 
   /** Returns whether a mount can only be recovered after a manual step. */
   public boolean blocksMount() {
     return category == Category.BLOCKER
-        && path.isFolder()
-        && (has(Problem.ERROR) || has(Problem.PLUGIN_MISSING));
+        && path.isPrefix()
+        && (hasReason(ItemProblem.ERROR) || hasReason(ItemProblem.PLUGIN_MISSING));
   }
 
   public boolean isFailure() {

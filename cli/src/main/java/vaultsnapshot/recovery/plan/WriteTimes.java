@@ -7,13 +7,13 @@ import java.util.List;
  * The times at which a KV v2 secret was written or deleted between two snapshots. Vault records no
  * such times for other items.
  *
- * @param areOutside whether the times of all these writes are known, and all lie outside the time
- *     window that the user gave
+ * @param areOutsideWindow whether the times of all these writes are known, and all lie outside the
+ *     time window that the user gave
  */
-public record WriteTimes(List<Instant> all, boolean areOutside) {
+public record WriteTimes(List<Instant> all, boolean areOutsideWindow) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);
 
-  public boolean arePartlyOutside(TimeWindow window) {
+  public boolean arePartlyOutsideWindow(TimeWindow window) {
     return all().stream().anyMatch(window::excludes) && !all().stream().allMatch(window::excludes);
   }
 }

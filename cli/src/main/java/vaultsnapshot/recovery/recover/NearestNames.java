@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Keeps the few names that are most similar to a mistyped one, in constant memory. */
@@ -68,7 +68,7 @@ public final class NearestNames {
 
   Note asNote() {
     return new Note(
-        Problem.SIMILAR_PATHS,
+        ItemProblem.SIMILAR_PATHS,
         nearest.stream().map(each -> new FullPath(each.name())).toList(),
         List.of(Long.toString(count - nearest.size())));
   }

@@ -12,43 +12,43 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
-import vaultsnapshot.recovery.access.LiveHolders;
+import vaultsnapshot.recovery.access.LivePolicyHolders;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.api.ApiPlanner;
 import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
 import vaultsnapshot.recovery.recover.model.Decision;
-import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.pause.PausePlanner;
 import vaultsnapshot.recovery.recover.pause.PoliciesInPause;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.write.LiveRights;
+import vaultsnapshot.recovery.write.LiveOperatorRights;
 import vaultsnapshot.recovery.write.Obstacles;
-import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.OperatorTokenCheck;
 import vaultsnapshot.recovery.write.Repairs;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /** Turns the planner's final decisions about the items into the steps of a {@link WritePlan}. */
 record RecoverySteps(
     RecoveryRequest request,
     SnapshotMounts older,
-    Findings findings,
+    PlanDraft draft,
     PausePlanner pausePlanner,
     ApiPlanner apiPlanner,
     List<PlannedIdentities> identities) {
@@ -59,43 +59,48 @@ record RecoverySteps(
    * @param absent the skips for the requested paths that the snapshot doesn't have
    * @param ofRoutes the notices that arose while each path's route was chosen
    */
-  WritePlan build(List<Revert.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
+  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
       throws IOException, InterruptedException {
     RoleWrites roles = settlePause();
-    skipMovesThatMayRevokeOwnToken();
-    PauseContent pause = roles.isEmpty() ? findings.pause() : PauseContent.NOTHING;
+    skipMovesThatMayRevokeOperatorToken();
+    PauseContent pause = roles.isEmpty() ? draft.pause() : PauseContent.NOTHING;
     List<Skip> skipped = findSkipped(absent, pause, roles);
 
     Map<String, PlannedChange> changes = describe(pause);
-    List<PlannedChange> withRecords =
-        changes.keySet().stream().filter(findings::isInPause).map(changes::get).toList();
-    changes.keySet().removeIf(findings::isInPause);
+    List<PlannedChange> pauseChanges =
+        changes.keySet().stream().filter(draft::isAssignedToPause).map(changes::get).toList();
+    changes.keySet().removeIf(draft::isAssignedToPause);
     List<WriteStep> steps = new ArrayList<>();
     if (!pause.isEmpty()) {
-      steps.add(WriteStep.pause(withRecords));
+      steps.add(WriteStep.pause(pauseChanges));
     } else {
-      withRecords.forEach(role -> steps.addAll(roles.steps(role)));
+      pauseChanges.forEach(role -> steps.addAll(roles.steps(role)));
     }
-    for (Revert.Repair repair : repairs) {
+    for (WantedWrite.Repair repair : repairs) {
       PlannedChange change =
           Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false);
       steps.add(Repairs.step(repair, change, request::api));
     }
-    Task<OwnAccess> own = Task.once(() -> OwnAccess.read(request.api()));
-    steps.addAll(apiPlanner.steps().build(findings, changes, own));
+    Task<OperatorAccess> operator = Task.memoize(() -> OperatorAccess.read(request.api()));
+    steps.addAll(apiPlanner.steps().build(draft, changes, operator));
     for (PlannedIdentities each : identities) {
-      if (!each.writes().isEmpty() && !each.isInPause(findings)) {
-        steps.addAll(each.steps(changes, own.run(), request.api()));
-        skipped.addAll(Obstacles.among(each.writes(), own.run()));
+      if (!each.writes().isEmpty() && !each.isAssignedToPause(draft)) {
+        steps.addAll(each.steps(changes, operator.run(), request.api()));
+        skipped.addAll(Obstacles.findOperatorEntityDisabled(each.writes(), operator.run()));
       }
     }
     WritePlan plan =
         new WritePlan(
-            steps, pause, skipped, notices(ofRoutes, pause), findings.same(), request.api()::ping);
+            steps,
+            pause,
+            skipped,
+            notices(ofRoutes, pause),
+            draft.unchangedCount(),
+            request.api()::ping);
     if (!plan.plan().paths().collect(Collectors.toSet()).containsAll(writtenPaths())) {
       throw new IllegalStateException("A difference has no step that writes it");
     }
-    return plan.fittedTo(new LiveRights(request.api(), older));
+    return plan.orderedFor(new LiveOperatorRights(request.api(), older));
   }
 
   /**
@@ -104,23 +109,23 @@ record RecoverySteps(
    * plan's policies, entities and groups into the pause where possible.
    */
   private RoleWrites settlePause() throws IOException, InterruptedException {
-    if (findings.pause().isEmpty()) {
+    if (draft.pause().isEmpty()) {
       return RoleWrites.NONE;
     }
     CurrentCluster cluster = pausePlanner.current();
     RoleWrites roles =
-        request.may(Permission.EXACT)
+        request.allows(RecoverOption.EXACT)
             ? RoleWrites.NONE
-            : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, differencesToWrite());
-    if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
+            : RoleWrites.insteadOf(draft.pauseParts(), cluster, older, differencesToWrite());
+    if (roles.isEmpty() && cluster.canWriteAccessItemsInPause(older.snapshot())) {
       // Items that move into the pause keep the differences found through the API. A saved plan's
       // MACs are computed from those, so comparing storage records instead would invalidate the
       // saved plan.
       new PoliciesInPause(older, cluster.mounts())
           .inPause(writtenPaths())
-          .forEach((path, content) -> findings.putInPause(path.text(), content, true));
+          .forEach((path, content) -> draft.assignToPause(path.text(), content, true));
       for (PlannedIdentities each : identities) {
-        each.putInPause(findings, older);
+        each.assignToPause(draft, older);
       }
     }
     return roles;
@@ -128,18 +133,18 @@ record RecoverySteps(
 
   private Map<FullPath, Difference> differencesToWrite() {
     return writtenPaths().stream()
-        .collect(Collectors.toMap(path -> path, path -> findings.differenceOf(path.text())));
+        .collect(Collectors.toMap(path -> path, path -> draft.differenceOf(path.text())));
   }
 
   private List<Skip> findSkipped(List<Skip> absent, PauseContent pause, RoleWrites roles)
       throws IOException, InterruptedException {
     List<Skip> skipped = new ArrayList<>(apiPlanner.skipped());
-    findings
+    draft
         .decisions()
-        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
+        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(PlanDraft.pathOf(key))));
     skipped.addAll(absent);
-    boolean checksAncestors = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
-    if (!pause.isEmpty() || !roles.isEmpty() || checksAncestors) {
+    boolean mustCheckParentTokens = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
+    if (!pause.isEmpty() || !roles.isEmpty() || mustCheckParentTokens) {
       skipped.addAll(findObstacles(pause));
     }
     return skipped;
@@ -150,7 +155,7 @@ record RecoverySteps(
         .filter(mount -> mount.entry().isAuthMethod())
         .map(NamespacedMount::pathText)
         .filter(path ->
-            findings.writes(path) && findings.differenceOf(path).has(SideEffect.MOVES_MOUNT))
+            draft.writes(path) && draft.differenceOf(path).hasRemark(SideEffect.MOVES_MOUNT))
         .toList();
   }
 
@@ -159,35 +164,35 @@ record RecoverySteps(
    * auth method's tokens and their children, and only a snapshot of the cluster shows a token's
    * parent. So without such a snapshot, the token must be an orphan.
    */
-  private void skipMovesThatMayRevokeOwnToken() throws IOException, InterruptedException {
+  private void skipMovesThatMayRevokeOperatorToken() throws IOException, InterruptedException {
     for (String path : movedAuthMethods()) {
-      if (!pausePlanner.hasReadCluster() && !request.api().ownToken().isOrphan()) {
-        findings.refuse(path, Problem.TOKEN_PARENT_UNKNOWN.note());
+      if (!pausePlanner.hasReadCluster() && !request.api().lookUpToken().isOrphan()) {
+        draft.refuse(path, ItemProblem.TOKEN_PARENT_UNKNOWN.note());
       }
     }
   }
 
   private Set<FullPath> writtenPaths() {
-    return findings.decisions().keySet().stream()
-        .filter(findings::writes)
-        .map(Findings::pathOf)
+    return draft.decisions().keySet().stream()
+        .filter(draft::writes)
+        .map(PlanDraft::pathOf)
         .collect(Collectors.toSet());
   }
 
   private List<Note> notices(List<Note> ofRoutes, PauseContent pause) {
     List<Note> notices = new ArrayList<>(ofRoutes);
-    notices.addAll(apiPlanner.notices(findings));
-    notices.addAll(Notice.ofWholeMounts(pause.mounts()));
-    if (findings.decisions().values().stream()
-        .anyMatch(each -> each.writes() && each.difference().has(SideEffect.NEW_ID))) {
-      notices.add(Notice.NEW_IDS.note());
+    notices.addAll(apiPlanner.notices(draft));
+    notices.addAll(PlanNotice.ofWholeMounts(pause.mounts()));
+    if (draft.decisions().values().stream()
+        .anyMatch(each -> each.writes() && each.difference().hasRemark(SideEffect.NEW_ID))) {
+      notices.add(PlanNotice.NEW_IDS.note());
     }
     return notices;
   }
 
   /**
-   * Returns the planned changes by their keys in {@code Findings}. A key is the item's path, with a
-   * suffix if two items share that path.
+   * Returns the planned changes by their keys in {@code PlanDraft}. A key is the item's path, with
+   * a suffix if two items share that path.
    */
   private Map<String, PlannedChange> describe(PauseContent pause)
       throws IOException, InterruptedException {
@@ -195,42 +200,44 @@ record RecoverySteps(
         AccessChanges.of(
             writtenPaths(), List.of(older), this::policyHoldersIn, pause.secretIdsFrom(older));
     Map<String, PlannedChange> changes = new LinkedHashMap<>();
-    for (Map.Entry<String, Decision> each : findings.decisions().entrySet()) {
+    for (Map.Entry<String, Decision> each : draft.decisions().entrySet()) {
       String key = each.getKey();
       Decision decision = each.getValue();
       if (!decision.writes()) {
         continue;
       }
-      FullPath path = Findings.pathOf(key);
-      boolean isInPause = !pause.isEmpty() && findings.isInPause(key);
+      FullPath path = PlanDraft.pathOf(key);
+      boolean isInPause = !pause.isEmpty() && draft.isAssignedToPause(key);
       List<Note> notes =
-          key.endsWith(Findings.TWIN) ? List.of(SideEffect.SHARED_PATH.note()) : List.of();
+          key.endsWith(PlanDraft.SHARED_PATH_SUFFIX)
+              ? List.of(SideEffect.SHARED_PATH.note())
+              : List.of();
       PlannedChange change =
           decision.difference().asChange(path, Optional.ofNullable(access.get(path)), isInPause);
-      changes.put(key, change.noting(notes));
+      changes.put(key, change.withNotes(notes));
     }
     return changes;
   }
 
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
-    if (pausePlanner.hasReadCluster() || request.may(Permission.EXACT)) {
-      return PolicyHolders.in(pausePlanner.currentMounts(), namespace);
+    if (pausePlanner.hasReadCluster() || request.allows(RecoverOption.EXACT)) {
+      return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);
     }
-    return LiveHolders.read(request.api().in(namespace));
+    return LivePolicyHolders.read(request.api().inNamespace(namespace));
   }
 
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
     // Moving or replacing an auth method revokes its tokens, so find out whether that would include
     // the command's own token.
     Predicate<NamespacedMount> losesTokens =
-        method -> findings.writes(older.byUuid(method.uuid()).orElse(method).pathText());
+        method -> draft.writes(older.byUuid(method.uuid()).orElse(method).pathText());
     CurrentCluster cluster = pausePlanner.current();
-    OwnToken token = new OwnToken(cluster, content.identities(), losesTokens);
+    OperatorTokenCheck token = new OperatorTokenCheck(cluster, content.identities(), losesTokens);
     return Obstacles.find(older, cluster, content, token, this::isReplaced);
   }
 
   private boolean isReplaced(String path) {
-    Decision decision = findings.decisions().get(path);
+    Decision decision = draft.decisions().get(path);
     return decision != null && decision.action() == Decision.Action.REPLACE;
   }
 }

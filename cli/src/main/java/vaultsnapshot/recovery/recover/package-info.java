@@ -1,5 +1,5 @@
 /**
- * Plans how each path is recovered from a snapshot. Start reading at {@code RecoverRun}.
+ * Plans how each path is recovered from a snapshot. Start reading at {@code PlannedRecover}.
  *
  * <ol>
  *   <li>{@code RecoverPlanner} runs the stages of planning. {@code Router} gives each requested

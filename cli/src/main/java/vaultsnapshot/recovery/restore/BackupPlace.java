@@ -23,32 +23,32 @@ public enum BackupPlace {
    * Chooses where to store the pre-restore backup.
    *
    * @param wanted whether the user wants a backup; false with {@code --no-backup}
-   * @param isOwnFolder a check that the S3 prefix belongs to the target cluster (see {@link
-   *     #isOwnFolder}). It is only run if the answer matters
+   * @param prefixBelongsToCluster a check that the S3 prefix belongs to the target cluster (see
+   *     {@link #prefixBelongsToCluster}). It is only run if the answer matters
    */
   public static BackupPlace choose(
-      ClusterComparison comparison, boolean wanted, Task<Boolean> isOwnFolder)
+      ClusterComparison comparison, boolean wanted, Task<Boolean> prefixBelongsToCluster)
       throws IOException, InterruptedException {
-    if (!wanted || comparison.newCluster()) {
+    if (!wanted || comparison.hasNewClusterOption()) {
       return NONE;
     }
     // A copy of a cluster can have the original's cluster ID, so the ID can't show whose S3 prefix
     // this is. Use a local file in that case.
-    boolean mayBeCopy = comparison.source() == ClusterComparison.Source.OTHER_NODES;
+    boolean mayBeCopy = comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES;
     if (mayBeCopy || comparison.target().contents().isEmpty()) {
       return LOCAL_FILE;
     }
-    return isOwnFolder.run() ? FOLDER : LOCAL_FILE;
+    return prefixBelongsToCluster.run() ? FOLDER : LOCAL_FILE;
   }
 
   /**
    * Returns whether the S3 prefix can be assumed to belong to the cluster. It can't if its newest
    * snapshot, not counting pre-restore backups, has another cluster's ID.
    */
-  public static boolean isOwnFolder(SnapshotCatalog folder, TargetCluster cluster)
+  public static boolean prefixBelongsToCluster(SnapshotCatalog folder, TargetCluster cluster)
       throws IOException, InterruptedException {
     for (ListedSnapshot listed : folder.list()) {
-      if (!listed.name().beforeRestore()) {
+      if (!listed.name().isPreRestoreBackup()) {
         Optional<String> id = folder.find(listed.name()).flatMap(BucketObject::clusterId);
         return id.isEmpty() || id.get().equals(cluster.node().clusterId());
       }

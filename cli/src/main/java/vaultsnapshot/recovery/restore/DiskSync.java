@@ -24,7 +24,7 @@ public final class DiskSync {
    *
    * @throws IOException if the disk reports that it couldn't store the file, or Ctrl-C interrupts
    */
-  public static void file(Path file) throws IOException {
+  public static void syncFile(Path file) throws IOException {
     try {
       force(file, StandardOpenOption.WRITE);
     } catch (ClosedByInterruptException interrupted) {
@@ -34,11 +34,11 @@ public final class DiskSync {
         throw failure;
       }
     }
-    directory(file.toAbsolutePath().resolveSibling(""));
+    syncDirectory(file.toAbsolutePath().resolveSibling(""));
   }
 
   /** Tries to sync a directory, which stores the names of its new and renamed files. */
-  public static void directory(Path directory) {
+  public static void syncDirectory(Path directory) {
     try {
       force(directory, StandardOpenOption.READ);
     } catch (IOException refused) {
@@ -47,9 +47,9 @@ public final class DiskSync {
   }
 
   /** Tries to sync every directory above a new one, because they can be new too. */
-  public static void ancestorsOf(Path directory) {
+  public static void syncAncestorsOf(Path directory) {
     for (Path each = directory.getParent(); each != null; each = each.getParent()) {
-      directory(each);
+      syncDirectory(each);
     }
   }
 

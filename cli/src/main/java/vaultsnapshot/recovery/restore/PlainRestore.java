@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.edit.Declarations;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
@@ -25,63 +25,69 @@ import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
  *     didn't enter them
  */
 public record PlainRestore(
-    IncomingSnapshot.Unchanged incoming,
+    IncomingSnapshot.Unchanged incomingSnapshot,
     Task<InputStream> snapshot,
     long sizeBytes,
     RewriteReport report,
     boolean keepsRecoveryKeys,
     List<byte[]> unsealKeys)
-    implements Replacement {
+    implements RestorePayload {
 
   public PlainRestore(
-      IncomingSnapshot.Unchanged incoming,
+      IncomingSnapshot.Unchanged incomingSnapshot,
       Task<InputStream> snapshot,
       long sizeBytes,
       RewriteReport report,
       boolean keepsRecoveryKeys) {
-    this(incoming, snapshot, sizeBytes, report, keepsRecoveryKeys, List.of());
+    this(incomingSnapshot, snapshot, sizeBytes, report, keepsRecoveryKeys, List.of());
   }
 
   /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
   public PlainRestore withUnsealKeys(List<byte[]> keys) {
-    return new PlainRestore(incoming, snapshot, sizeBytes, report, keepsRecoveryKeys, keys);
+    return new PlainRestore(incomingSnapshot, snapshot, sizeBytes, report, keepsRecoveryKeys, keys);
   }
 
   /**
    * Returns this restore without the snapshot's audit devices and plugins that conflict with the
    * server's configuration file, and with the cluster's current recovery keys if possible.
    */
-  PlainRestore fittedTo(
-      Declarations declared,
+  PlainRestore withoutConflictsWith(
+      ConfigFileDeclarations declared,
       OpenSnapshot decrypted,
       Optional<OpenSnapshot> current,
-      SkippedChecks checks)
+      OptionalChecks checks)
       throws IOException {
-    if (current.isPresent() && incoming.comparison().mayHaveOtherRecoveryKeys()) {
+    if (current.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
       try {
-        return with(declared.fit(decrypted, current), /* keepsKeys= */ true);
+        return with(declared.removeConflicts(decrypted, current), /* keepsKeys= */ true);
       } catch (ExplainedException failure) {
         // The plan warns about the recovery keys. The conflicts must still be removed.
         checks.add(failure.getMessage());
       }
     }
-    return with(declared.fit(decrypted, Optional.empty()), /* keepsKeys= */ false);
+    return with(declared.removeConflicts(decrypted, Optional.empty()), /* keepsKeys= */ false);
   }
 
-  private PlainRestore with(Declarations.Fitted fitted, boolean keepsKeys) throws IOException {
+  private PlainRestore with(ConfigFileDeclarations.WithoutConflicts fitted, boolean keepsKeys)
+      throws IOException {
     if (fitted.archive().isEmpty()) {
       return new PlainRestore(
-          incoming, snapshot, sizeBytes, fitted.report(), keepsKeys, unsealKeys);
+          incomingSnapshot, snapshot, sizeBytes, fitted.report(), keepsKeys, unsealKeys);
     }
     RewrittenArchive archive = fitted.archive().get();
     return new PlainRestore(
-        incoming, archive::open, archive.sizeBytes(), fitted.report(), keepsKeys, unsealKeys);
+        incomingSnapshot,
+        archive::open,
+        archive.sizeBytes(),
+        fitted.report(),
+        keepsKeys,
+        unsealKeys);
   }
 
   @Override
   public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
-    ClusterComparison comparison = incoming.comparison();
-    restore.apply(snapshot, sizeBytes, comparison.newCluster(), beforeEnd);
+    ClusterComparison comparison = incomingSnapshot.comparison();
+    restore.apply(snapshot, sizeBytes, comparison.hasNewClusterOption(), beforeEnd);
     if (!comparison.mayEndSealed()) {
       restore.unseal(unsealKeys);
     }

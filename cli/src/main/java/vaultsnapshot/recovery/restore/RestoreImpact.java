@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.edit.Declarations;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -19,10 +19,10 @@ import vaultsnapshot.vault.DataApi;
  * files, external systems and clients. Most checks need the unseal keys. A check that can't run
  * never stops the restore.
  *
- * @param replacement the data to upload. If that could be checked, it lacks the audit devices and
+ * @param payload the data to upload. If that could be checked, it lacks the audit devices and
  *     plugins that conflict with the configuration file
- * @param declared the audit devices and plugins in the target's configuration file; empty if the
- *     CLI couldn't read them
+ * @param declarations the audit devices and plugins in the target's configuration file; empty if
+ *     the CLI couldn't read them
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
  *     decrypted, and with {@code --copy}, because a copy doesn't affect them
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
@@ -31,90 +31,92 @@ import vaultsnapshot.vault.DataApi;
  * @param whySkipped the reason why some checks didn't run
  */
 public record RestoreImpact(
-    Replacement replacement,
-    Optional<Declarations> declared,
-    boolean fitsDeclarations,
+    RestorePayload payload,
+    Optional<ConfigFileDeclarations> declarations,
+    boolean removesDeclarationConflicts,
     Optional<Consequences> consequences,
-    Optional<Access> access,
-    ClusterSettings settings,
+    Optional<OperatorLogin> operatorLogin,
+    SettingsImpact settings,
     boolean isAuthentic,
     boolean backupIsNewer,
     Optional<String> whySkipped) {
 
   /**
-   * Runs the checks that are possible with the decrypted snapshots in {@code data}.
+   * Runs the checks that are possible with the decrypted snapshots in {@code decrypted}.
    *
    * @param takenAt when the snapshot was taken, if that is known without decrypting it
    */
   public static RestoreImpact of(
       DataApi api,
       ClusterComparison comparison,
-      OldCluster oldCluster,
-      Replacement replacement,
-      Decrypted data,
+      SourceClusterState sourceState,
+      RestorePayload payload,
+      DecryptedSnapshots decrypted,
       Optional<Instant> takenAt,
       Instant now)
       throws IOException, InterruptedException {
-    SkippedChecks checks = new SkippedChecks();
-    data.problem().ifPresent(checks::add);
-    Optional<Declarations> declared =
+    OptionalChecks checks = new OptionalChecks();
+    decrypted.problem().ifPresent(checks::add);
+    Optional<ConfigFileDeclarations> declared =
         checks
-            .attempt(() -> DeclaredInCluster.read(api, comparison.target(), data.current()))
+            .attempt(() -> DeclaredInCluster.read(api, comparison.target(), decrypted.current()))
             .flatMap(found -> found);
-    Optional<Replacement> fitted = fit(replacement, declared, data, checks);
+    Optional<RestorePayload> fitted =
+        withoutDeclarationConflicts(payload, declared, decrypted, checks);
     Optional<Consequences> consequences = Optional.empty();
-    if (data.snapshot().isPresent() && oldCluster != OldCluster.RUNS) {
+    if (decrypted.snapshot().isPresent() && sourceState != SourceClusterState.RUNS) {
       Optional<OpenSnapshot> current =
-          comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
+          comparison.source() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()
-              : data.current();
-      consequences = checks.attempt(() -> Consequences.of(data.snapshot().get(), current, now));
+              : decrypted.current();
+      consequences =
+          checks.attempt(() -> Consequences.of(decrypted.snapshot().get(), current, now));
     }
     Optional<TokenStatus> token =
-        Optional.of(api.ownToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
+        Optional.of(api.lookUpToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
     List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
     SnapshotCredentials credentials =
         new SnapshotCredentials(
-            data.snapshot(), comparison.source(), oldCluster, takenAt, expiring);
-    Optional<Access> access =
-        checks.attempt(() -> Access.of(comparison, replacement, data, token, credentials));
+            decrypted.snapshot(), comparison.source(), sourceState, takenAt, expiring);
+    Optional<OperatorLogin> access =
+        checks.attempt(() -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
     return new RestoreImpact(
-        fitted.orElse(replacement),
+        fitted.orElse(payload),
         declared,
         fitted.isPresent(),
         consequences,
         access,
-        ClusterSettings.compare(comparison, oldCluster, fitted.orElse(replacement), data, checks),
-        data.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
-        checks.attempt(() -> backupIsNewer(comparison, data)).orElse(false),
-        checks.reason());
+        SettingsImpact.compare(comparison, sourceState, fitted.orElse(payload), decrypted, checks),
+        decrypted.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
+        checks.attempt(() -> backupIsNewer(comparison, decrypted)).orElse(false),
+        checks.firstSkipReason());
   }
 
   /**
    * After an older version is reinstalled, the data still records the newer one. So does the
    * restored cluster, if the snapshot is from after that upgrade too.
    */
-  private static boolean backupIsNewer(ClusterComparison comparison, Decrypted data)
+  private static boolean backupIsNewer(ClusterComparison comparison, DecryptedSnapshots decrypted)
       throws IOException {
-    if (data.current().isEmpty() || data.snapshot().isEmpty()) {
+    if (decrypted.current().isEmpty() || decrypted.snapshot().isEmpty()) {
       return false;
     }
-    ServerVersion recorded = ServerVersion.of(data.current().get());
+    ServerVersion recorded = ServerVersion.of(decrypted.current().get());
     return comparison.target().version().isOlderThan(recorded)
-        && ServerVersion.of(data.snapshot().get()).isOlderThan(recorded);
+        && ServerVersion.of(decrypted.snapshot().get()).isOlderThan(recorded);
   }
 
-  private static Optional<Replacement> fit(
-      Replacement replacement,
-      Optional<Declarations> declared,
-      Decrypted data,
-      SkippedChecks checks)
+  private static Optional<RestorePayload> withoutDeclarationConflicts(
+      RestorePayload payload,
+      Optional<ConfigFileDeclarations> declarations,
+      DecryptedSnapshots decrypted,
+      OptionalChecks checks)
       throws IOException, InterruptedException {
-    if (!(replacement instanceof PlainRestore plain)) {
-      return Optional.of(replacement);
+    if (!(payload instanceof PlainRestore plain)) {
+      return Optional.of(payload);
     }
-    Optional<OpenSnapshot> snapshot = data.snapshot();
-    if (snapshot.isEmpty() || declared.isEmpty()) {
+    Optional<OpenSnapshot> snapshot = decrypted.snapshot();
+    if (snapshot.isEmpty() || declarations.isEmpty()) {
       return Optional.empty();
     }
     // Removing audit devices or plugins means sealing new checksums, which would make a forged
@@ -124,8 +126,9 @@ public record RestoreImpact(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
       return Optional.empty();
     }
-    return checks.attempt(
-        () -> plain.fittedTo(declared.get(), snapshot.get(), data.current(), checks));
+    return checks.attempt(() ->
+        plain.withoutConflictsWith(
+            declarations.get(), snapshot.get(), decrypted.current(), checks));
   }
 
   /** Returns whether the snapshot was compared with the cluster's current data. */
@@ -138,6 +141,7 @@ public record RestoreImpact(
    * configuration file, which would keep every node from becoming active.
    */
   public boolean mayContradictDeclarations() {
-    return !fitsDeclarations && declared.filter(Declarations::isEmpty).isEmpty();
+    return !removesDeclarationConflicts
+        && declarations.filter(ConfigFileDeclarations::isEmpty).isEmpty();
   }
 }

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.util.function.Predicate;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** How {@code restore} sends a snapshot to a cluster. */
@@ -22,25 +22,26 @@ public enum RestoreMethod {
    *     such as a KMS key
    */
   public static RestoreMethod choose(
-      ClusterComparison comparison, OldCluster oldCluster, Predicate<Seal> mayUseKey) {
-    if (comparison.needsRewriting() || PLAIN.with(oldCluster) == REWRITTEN) {
+      ClusterComparison comparison, SourceClusterState sourceState, Predicate<Seal> mayUseKey) {
+    if (comparison.needsRewriting() || PLAIN.rewrittenIfCopy(sourceState) == REWRITTEN) {
       return REWRITTEN;
     }
-    if (comparison.newCluster() || comparison.source() == ClusterComparison.Source.TARGET) {
+    if (comparison.hasNewClusterOption()
+        || comparison.source() == ClusterComparison.SourceRelation.TARGET) {
       return PLAIN;
     }
     // Another cluster with the same KMS key would accept the snapshot unchanged, but lose its root
     // tokens. So prefer rewriting, and send it unchanged only if the user may not use the KMS key.
-    return mayUseKey.test(comparison.origin().seal()) ? REWRITTEN : PLAIN;
+    return mayUseKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : PLAIN;
   }
 
   /**
    * Returns the method to use once the user has said whether the snapshot's cluster still runs. A
    * copy is always rewritten, and otherwise this method stays.
    */
-  public RestoreMethod with(OldCluster oldCluster) {
+  public RestoreMethod rewrittenIfCopy(SourceClusterState sourceState) {
     // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
     // source cluster's database users.
-    return oldCluster == OldCluster.RUNS ? REWRITTEN : this;
+    return sourceState == SourceClusterState.RUNS ? REWRITTEN : this;
   }
 }

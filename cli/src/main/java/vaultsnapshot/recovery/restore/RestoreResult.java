@@ -24,6 +24,8 @@ public record RestoreResult(
    * mount or policy doesn't work.
    */
   public boolean isUsable() {
-    return !pause.mayBePaused() && mounts.silent().isEmpty() && policies.broken().isEmpty();
+    return !pause.mayBePaused()
+        && mounts.errorsByMount().isEmpty()
+        && policies.errorsByPolicy().isEmpty();
   }
 }

@@ -22,10 +22,10 @@ public record RewrittenRestore(
     RewrittenArchive archive,
     long sizeBytes,
     RewriteReport report,
-    IncomingSnapshot.MadeForTarget incoming,
-    Predicate<String> carriesRecord,
-    RootTokens.Kept rootTokens)
-    implements Replacement {
+    IncomingSnapshot.MadeForTarget incomingSnapshot,
+    Predicate<String> keptRecordFilter,
+    RootTokens.KeptTokens rootTokens)
+    implements RestorePayload {
   /**
    * Prepares a restore by rewriting a snapshot for the target cluster, without changing that
    * cluster. {@link SnapshotRewriter} describes the other parameters.
@@ -38,10 +38,10 @@ public record RewrittenRestore(
       OpenSnapshot target,
       SnapshotRewriter.Purpose purpose,
       Plugin.Catalog plugins,
-      Optional<String> ownAccessor)
+      Optional<String> operatorAccessor)
       throws IOException {
     SnapshotRewriter rewriter =
-        new SnapshotRewriter(snapshot, target, purpose, plugins, ownAccessor);
+        new SnapshotRewriter(snapshot, target, purpose, plugins, operatorAccessor);
     RewrittenArchive archive = rewriter.archive();
     IncomingSnapshot.MadeForTarget incoming =
         new IncomingSnapshot.MadeForTarget(version, rewriter.mountTableSize(), target);
@@ -50,13 +50,13 @@ public record RewrittenRestore(
         archive.sizeBytes(),
         rewriter.report(),
         incoming,
-        rewriter::carries,
+        rewriter::keepsRecord,
         rewriter.rootTokens());
   }
 
   @Override
   public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
     restore.apply(archive::open, sizeBytes, false, beforeEnd);
-    restore.unseal(incoming.fresh().unsealKeys());
+    restore.unseal(incomingSnapshot.fresh().unsealKeys());
   }
 }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.login.TokenStatus;
-import vaultsnapshot.recovery.restore.check.ClusterComparison.Source;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -29,8 +29,8 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  */
 record SnapshotCredentials(
     Optional<OpenSnapshot> snapshot,
-    Source source,
-    OldCluster oldCluster,
+    SourceRelation source,
+    SourceClusterState sourceState,
     Optional<Instant> takenAt,
     List<Lease> expiring) {
 
@@ -39,7 +39,7 @@ record SnapshotCredentials(
    * known.
    */
   boolean hasValid(TokenStatus token) throws IOException {
-    if (isCopy() || source == Source.OTHER_CLUSTER) {
+    if (isCopy() || source == SourceRelation.OTHER_CLUSTER) {
       return false;
     }
     // Vault doesn't store batch tokens, so they can be newer than the snapshot.
@@ -53,11 +53,11 @@ record SnapshotCredentials(
     Set<String> keys =
         expiring.stream()
             .filter(lease -> lease.isToken() && token.path().equals(lease.path()))
-            .map(lease -> "sys/token/id/" + LeaseChanges.storedName(lease.id()))
+            .map(lease -> "sys/token/id/" + LeaseChanges.lastIdSegment(lease.id()))
             .collect(Collectors.toSet());
     return !keys.isEmpty()
-        && snapshot.orElseThrow().getAll(keys).values().stream()
-            .flatMap(record -> Json.object(new String(record, UTF_8)).stream())
+        && snapshot.orElseThrow().readAll(keys).values().stream()
+            .flatMap(record -> Json.parseObject(new String(record, UTF_8)).stream())
             .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
   }
 
@@ -71,12 +71,12 @@ record SnapshotCredentials(
     }
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.get().namespace("").mounts()) {
-      if (mount.isAuthMethod() && !mount.isBuiltIn()) {
+      if (mount.isAuthMethod() && !mount.needsNoCatalogEntry()) {
         logins.add("%s (%s)".formatted(mount.path(), mount.type()));
       }
     }
     logins.sort(null);
-    int rootTokens = isCopy() ? 0 : RootTokens.in(snapshot.get()).size();
+    int rootTokens = isCopy() ? 0 : RootTokens.findAll(snapshot.get()).size();
     if (rootTokens > 0) {
       logins.add(Amounts.count(rootTokens, "root token"));
     }
@@ -85,6 +85,6 @@ record SnapshotCredentials(
 
   /** A copy gets none of the snapshot's tokens. */
   private boolean isCopy() {
-    return oldCluster == OldCluster.RUNS;
+    return sourceState == SourceClusterState.RUNS;
   }
 }

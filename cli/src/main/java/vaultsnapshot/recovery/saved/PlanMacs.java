@@ -67,13 +67,13 @@ public final class PlanMacs {
       return ofChange(change, "policies");
     }
     return change
-        .movedContents()
-        .map(hash -> ofChange(change, hash.current()))
-        .orElseGet(() -> ofChange(change.path(), change.state()));
+        .movedMountHash()
+        .map(hash -> ofChange(change, hash.withoutDeletedVersions()))
+        .orElseGet(() -> ofChange(change.path(), change.liveValuesHash()));
   }
 
   String ofChange(PlannedChange change, String alsoCovered) {
-    return of(change.state() + "+" + alsoCovered + " " + change.path().text());
+    return of(change.liveValuesHash() + "+" + alsoCovered + " " + change.path().text());
   }
 
   String ofChange(FullPath path, long state) {
@@ -82,7 +82,7 @@ public final class PlanMacs {
 
   private static boolean recreatesMapping(PlannedChange change) {
     return change.action() == PlannedChange.Action.CREATE
-        && change.fields().stream().anyMatch(FieldDiffs::isMappedPolicies);
+        && change.fields().stream().anyMatch(FieldDiffs::isGitHubPolicies);
   }
 
   /**

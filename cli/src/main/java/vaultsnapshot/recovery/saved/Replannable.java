@@ -15,8 +15,8 @@ public interface Replannable<R> {
   /** Returns the plan that the user reviews. */
   Plan plan();
 
-  ComparedPaths coverage();
+  ComparedPaths comparedPaths();
 
   /** Plans the run again, leaving out the changes at exactly these paths. */
-  R withholding(PathsLeftOut paths) throws IOException, InterruptedException;
+  R leavingOut(PathsLeftOut paths) throws IOException, InterruptedException;
 }

@@ -45,7 +45,8 @@ public record InstalledServer(Path program, ServerVersion version) {
             // Skip Vault Enterprise, which needs a license to start.
             .filter(
                 server -> !server.version.isEnterprise() && !server.version.isOlderThan(snapshot))
-            .min(Comparator.comparing(server -> server.version.openBao() != snapshot.openBao()));
+            .min(
+                Comparator.comparing(server -> server.version.isOpenBao() != snapshot.isOpenBao()));
     if (usable.isPresent()) {
       return usable.get();
     }
@@ -60,7 +61,7 @@ public record InstalledServer(Path program, ServerVersion version) {
 
   private static String suitable(ServerVersion snapshot) {
     String number = snapshot.number().map(Version::toString).orElse("1.9");
-    return snapshot.openBao()
+    return snapshot.isOpenBao()
         ? "OpenBao %s or later from https://openbao.org/downloads".formatted(number)
         : "Vault %s or later from https://developer.hashicorp.com/vault/install, or OpenBao from https://openbao.org/downloads"
             .formatted(number);

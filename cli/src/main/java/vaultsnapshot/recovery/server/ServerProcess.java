@@ -61,12 +61,12 @@ final class ServerProcess implements AutoCloseable {
   /**
    * Starts a server.
    *
-   * @param folder the server's directory, which must not exist yet
+   * @param directory the server's directory, which must not exist yet
    */
-  static ServerProcess start(Path program, Path folder, JsonObject configuration)
+  static ServerProcess start(Path program, Path directory, JsonObject configuration)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", WATCHER, "sh", program.toString(), folder.toString())
+        new ProcessBuilder("sh", "-c", WATCHER, "sh", program.toString(), directory.toString())
             .redirectErrorStream(true);
     // Pass only PATH. The user's other environment variables could make the server contact other
     // systems.

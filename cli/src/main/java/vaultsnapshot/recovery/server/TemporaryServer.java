@@ -18,7 +18,7 @@ import java.util.UUID;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
@@ -26,9 +26,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
@@ -63,15 +63,15 @@ public final class TemporaryServer implements AutoCloseable {
 
   private static final int MAX_ENTRY_BYTES = 256 << 20;
 
-  private final Path folder;
+  private final Path directory;
 
   private final ServerProcess process;
   private final InitialKeys keys;
   private final VaultSession session;
 
   private TemporaryServer(
-      Path folder, ServerProcess process, InitialKeys keys, VaultSession session) {
-    this.folder = folder;
+      Path directory, ServerProcess process, InitialKeys keys, VaultSession session) {
+    this.directory = directory;
 
     this.process = process;
     this.keys = keys;
@@ -81,39 +81,40 @@ public final class TemporaryServer implements AutoCloseable {
   /**
    * Starts an empty server.
    *
-   * @param folder the parent of the server's data directory
+   * @param directory the parent of the server's data directory
    */
-  public static TemporaryServer start(InstalledServer server, Path folder)
+  public static TemporaryServer start(InstalledServer server, Path directory)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
-    Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
+    Path serverDirectory =
+        directory.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
     // A random cluster name lets the CLI recognize this server. It must differ from the directory's
     // name, because other users can see that name, but can't read the configuration.
     String name = UUID.randomUUID().toString();
-    JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
+    JsonObject configuration = configuration(serverDirectory, ports, server.version().isOpenBao());
     configuration.addProperty("cluster_name", name);
-    ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
+    ServerProcess process = ServerProcess.start(server.program(), serverDirectory, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     // Ignore the user's environment variables. Settings such as a proxy are meant for the real
     // cluster.
     Environment addressOnly =
-        new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
+        new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
     VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
     try {
-      await(process, () -> SystemApi.of(vault).sealStatus(address).sealed());
+      await(process, () -> SystemApi.of(vault).readSealStatus(address).sealed());
       InitialKeys keys = SystemApi.of(vault).initialize(address);
       SystemApi.of(vault).unseal(address, keys.unsealKey());
       await(process, () -> vault.findActiveNode().address().equals(address));
       // Verify the cluster name, because another user's program can take the port before this
       // server does.
-      if (!SystemApi.of(vault).sealStatus(address).clusterName().equals(name)) {
+      if (!SystemApi.of(vault).readSealStatus(address).clusterName().equals(name)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
                 .formatted(address));
       }
       VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));
-      return new TemporaryServer(folder, process, keys, session);
+      return new TemporaryServer(directory, process, keys, session);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       vault.close();
       process.close();
@@ -129,11 +130,11 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  private static JsonObject configuration(Path folder, List<Integer> ports, boolean openBao) {
+  private static JsonObject configuration(Path directory, List<Integer> ports, boolean openBao) {
     String clients = "127.0.0.1:" + ports.getFirst();
     String nodes = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
-        Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
+        Json.of("path", directory + "/data", "node_id", "temporary", "performance_multiplier", "1");
     // Raise the entry size limit. Vault stores the whole mount table in one entry, and the source
     // cluster may have had a higher limit than the default.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
@@ -166,7 +167,7 @@ public final class TemporaryServer implements AutoCloseable {
           process.requireRunning();
           return ready.run();
         };
-    if (!Polling.REAL_TIME.until(START_TIMEOUT, runningAndReady)) {
+    if (!PollingClock.REAL_TIME.pollUntil(START_TIMEOUT, runningAndReady)) {
       throw new ExplainedException(
           "The temporary server isn't ready after %d s. Last log lines:\n%s"
               .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
@@ -181,8 +182,8 @@ public final class TemporaryServer implements AutoCloseable {
    */
   public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
-    VaultSession cluster = session.until(deadline);
-    try (OpenSnapshot own = openOwn(cluster)) {
+    VaultSession cluster = session.withDeadline(deadline);
+    try (OpenSnapshot own = openSnapshotOfEmptyServer(cluster)) {
       RewrittenRestore rewritten =
           RewrittenRestore.prepare(
               snapshot,
@@ -194,15 +195,16 @@ public final class TemporaryServer implements AutoCloseable {
       TargetCluster target = TargetCluster.read(cluster);
       // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
       // lose.
-      TargetCheck.runAll(cluster, target, rewritten.incoming());
+      TargetCheck.runAll(cluster, target, rewritten.incomingSnapshot());
       requireSpace(rewritten.sizeBytes());
       try {
         rewritten.run(
-            new Restore(cluster, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME), () -> {});
+            new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, PollingClock.REAL_TIME),
+            () -> {});
         DataApi api = DataApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter on a temporary
         // server.
-        for (String limit : PauseState.afterRestore(api).stuckLimits()) {
+        for (String limit : PauseState.endRestoredPause(api).quotasNotReverted()) {
           api.delete(limit);
         }
         return rewritten.report();
@@ -219,16 +221,17 @@ public final class TemporaryServer implements AutoCloseable {
 
   private void requireSpace(long snapshotBytes) throws IOException {
     double needed = snapshotBytes * DISK_SPACE_FACTOR;
-    long usable = folder.toFile().getUsableSpace();
+    long usable = directory.toFile().getUsableSpace();
     if (usable < needed) {
       throw new ExplainedException(
           ("Not enough space in %s: the temporary server needs %s, but only %s is free. Set"
                   + " TMPDIR to another directory.")
-              .formatted(folder, Amounts.size((long) needed), Amounts.size(usable)));
+              .formatted(directory, Amounts.size((long) needed), Amounts.size(usable)));
     }
   }
 
-  private OpenSnapshot openOwn(VaultSession cluster) throws IOException, InterruptedException {
+  private OpenSnapshot openSnapshotOfEmptyServer(VaultSession cluster)
+      throws IOException, InterruptedException {
     byte[] empty;
     try (SnapshotDownload download = cluster.download()) {
       empty = download.readAllBytes();
@@ -248,8 +251,8 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /** Returns whether the server binary includes the web UI. */
-  public boolean hasWebPage(Instant deadline) throws IOException, InterruptedException {
-    return session.vault().until(deadline).hasWebPage(address());
+  public boolean hasWebUi(Instant deadline) throws IOException, InterruptedException {
+    return session.vault().withDeadline(deadline).hasWebUi(address());
   }
 
   /** Waits until the server ends by itself, which it only does after an error. */

@@ -29,16 +29,16 @@ public enum AuthKind {
   private static final String COMMON_FIELDS = "token_policies policies Policies";
 
   private final List<String> types;
-  private final List<String> logins;
-  private final List<String> mappings;
-  private final List<String> configs;
+  private final List<String> loginItemPrefixes;
+  private final List<String> mappingPrefixes;
+  private final List<String> configPaths;
   private final List<String> ownPolicyFields;
 
   AuthKind(String types, String logins, String mappings, String configs, String ownPolicyFields) {
     this.types = words(types);
-    this.logins = words(logins);
-    this.mappings = words(mappings);
-    this.configs = words(configs);
+    this.loginItemPrefixes = words(logins);
+    this.mappingPrefixes = words(mappings);
+    this.configPaths = words(configs);
     this.ownPolicyFields = words(ownPolicyFields);
   }
 
@@ -56,21 +56,21 @@ public enum AuthKind {
   }
 
   /** Returns the prefixes of the users or roles without which nobody can log in as them. */
-  public List<String> logins() {
-    return logins;
+  public List<String> loginItemPrefixes() {
+    return loginItemPrefixes;
   }
 
   /**
    * Returns the prefixes of the items that give policies to people whom another system
    * authenticates. Without such an item, they may still log in, and escape its {@code deny} rules.
    */
-  public List<String> mappings() {
-    return mappings;
+  public List<String> mappingPrefixes() {
+    return mappingPrefixes;
   }
 
   /** Returns the paths of the settings that give policies to every login. */
-  public List<String> configs() {
-    return configs;
+  public List<String> configPaths() {
+    return configPaths;
   }
 
   private static List<String> words(String text) {

@@ -33,7 +33,7 @@ public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> is
     public Optional<byte[]> readEntry() throws IOException {
       while (reader.next("")) {
         if (!isLeftOut.test(reader.key())) {
-          return Optional.of(reader.entry());
+          return Optional.of(reader.serializedEntry());
         }
       }
       return Optional.empty();

@@ -12,7 +12,7 @@ import java.util.Optional;
  *     namespace. A token's lease ID ends with a salted hash of the token
  * @param loginRole the role that a token logged in with, if known. Some login paths, such as
  *     AppRole's, don't name the role
- * @param end when the lease expires; empty if it never does
+ * @param expiresAt when the lease expires; empty if it never does
  * @param isRenewable whether a client may extend the lease. Its maximum TTL can still forbid that
  */
 public record Lease(
@@ -20,7 +20,7 @@ public record Lease(
     String namespace,
     String id,
     Optional<String> loginRole,
-    Optional<Instant> end,
+    Optional<Instant> expiresAt,
     boolean isRenewable) {
 
   /**
@@ -34,12 +34,12 @@ public record Lease(
   /**
    * Returns the label by which leases are grouped, such as {@code auth/approle/login (role web)}.
    */
-  public String role() {
+  public String groupLabel() {
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }
 
   /** Returns whether the lease will have expired by the given time, unless a client renews it. */
-  public boolean endsBy(Instant time) {
-    return end.filter(last -> !last.isAfter(time)).isPresent();
+  public boolean expiresBy(Instant time) {
+    return expiresAt.filter(last -> !last.isAfter(time)).isPresent();
   }
 }

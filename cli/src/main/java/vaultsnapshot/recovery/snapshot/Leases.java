@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the leases and tokens of a snapshot one at a time, because there can be millions. */
 public final class Leases {
-  private static final String FOLDER = "sys/expire/id/";
+  private static final String STORAGE_PREFIX = "sys/expire/id/";
 
   private Leases() {}
 
@@ -24,17 +24,17 @@ public final class Leases {
    * unseal keys. Batch tokens aren't stored, and the initial root token has no lease.
    */
   public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
-    Map<String, String> namespaces = new HashMap<>(Map.of(FOLDER, ""));
-    Namespace.folders(snapshot)
-        .forEach((path, folder) -> {
-          if (!Namespace.hasOwnKeys(snapshot, folder)) {
-            namespaces.put(folder + FOLDER, path);
+    Map<String, String> namespaces = new HashMap<>(Map.of(STORAGE_PREFIX, ""));
+    Namespace.storagePrefixesByPath(snapshot)
+        .forEach((path, prefix) -> {
+          if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
+            namespaces.put(prefix + STORAGE_PREFIX, path);
           }
         });
     snapshot.scan(
         namespaces.keySet(),
         (key, content) -> {
-          int id = key.indexOf(FOLDER) + FOLDER.length();
+          int id = key.indexOf(STORAGE_PREFIX) + STORAGE_PREFIX.length();
           String namespace = Objects.requireNonNull(namespaces.get(key.substring(0, id)));
           receiver.accept(read(namespace, key.substring(id), content.read()));
         });
@@ -52,7 +52,7 @@ public final class Leases {
           Optional.of(Instant.parse(Json.text(stored, "expire_time").orElse("")))
               .filter(Instant.EPOCH::isBefore);
     } catch (DateTimeParseException quotesContent) {
-      throw StoredJson.unknownForm(name);
+      throw StoredJson.unknownFormatError(name);
     }
     // Vault keeps a lease that it failed to revoke, but never renews it, so it isn't renewable.
     boolean isIrrevocable = !Json.text(stored, "revokeErr").orElse("").isEmpty();

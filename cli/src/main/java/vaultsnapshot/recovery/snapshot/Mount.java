@@ -16,14 +16,14 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * A secrets engine or auth method of a snapshot.
  *
  * @param table the mount table that lists the mount, such as {@code core/mounts}
- * @param description the mount's entry in that table, with all settings
+ * @param tableEntry the mount's entry in that table, with all settings
  */
-public record Mount(String table, JsonObject description) {
+public record Mount(String table, JsonObject tableEntry) {
   public static final String KV_V1 = "KV v1";
   public static final String KV_V2 = "KV v2";
 
   /** Matches the storage keys of static roles and of write-ahead log entries. */
-  private static final Pattern OWN_WORK = Pattern.compile("(static-roles?|wal)/");
+  private static final Pattern EXTERNAL_CHANGE_TRIGGERS = Pattern.compile("(static-roles?|wal)/");
 
   /** The JSON texts of a setting that has its default. */
   private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
@@ -60,23 +60,23 @@ public record Mount(String table, JsonObject description) {
    *
    * @throws ExplainedException if the mount lacks a field that this class needs
    */
-  static Mount read(String key, String table, JsonObject description) throws ExplainedException {
-    Mount mount = new Mount(table, description);
-    boolean isVersioned = kindOf(description).equals(KV_V2);
+  static Mount read(String key, String table, JsonObject tableEntry) throws ExplainedException {
+    Mount mount = new Mount(table, tableEntry);
+    boolean isVersioned = typeAndVersionOf(tableEntry).equals(KV_V2);
     if (Stream.of("path", "type", "uuid").map(mount::text).anyMatch(String::isEmpty)
         || (isVersioned && mount.backendUuid().isEmpty())) {
-      throw StoredJson.unknownForm(key);
+      throw StoredJson.unknownFormatError(key);
     }
     return mount;
   }
 
   private String text(String field) {
-    return Json.text(description, field).orElse("");
+    return Json.text(tableEntry, field).orElse("");
   }
 
   /**
    * Returns the mount's {@code backend_aware_uuid}. KV v2 stores its data under a storage prefix
-   * with this name, inside the mount's own storage prefix ({@link #folder}).
+   * with this name, inside the mount's own storage prefix ({@link #storagePrefix}).
    */
   public String backendUuid() {
     return text("backend_aware_uuid");
@@ -88,8 +88,8 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns a copy of this mount at another {@link #path}. */
-  public Mount at(String path) {
-    JsonObject moved = description.deepCopy();
+  public Mount withPath(String path) {
+    JsonObject moved = tableEntry.deepCopy();
     moved.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
     return new Mount(table, moved);
   }
@@ -98,8 +98,8 @@ public record Mount(String table, JsonObject description) {
    * Returns whether the server creates this mount in every namespace, as it does {@code sys/} and
    * {@code auth/token/}.
    */
-  public boolean isPermanent() {
-    return !hasUserData() || rootType().equals("token");
+  public boolean existsInEveryNamespace() {
+    return !isUserMounted() || typeWithoutNsPrefix().equals("token");
   }
 
   /** Returns the plugin's name, such as {@code kv}. */
@@ -112,7 +112,7 @@ public record Mount(String table, JsonObject description) {
    *
    * @param mount the mount's entry in a mount table or in a response of the server
    */
-  public static String kindOf(JsonObject mount) {
+  public static String typeAndVersionOf(JsonObject mount) {
     String type = Json.text(mount, "type").orElse("");
     if (!Set.of("kv", "generic").contains(type)) {
       return type;
@@ -122,8 +122,8 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns the mount's type, and for KV its version too. */
-  public String kind() {
-    return kindOf(description);
+  public String typeAndVersion() {
+    return typeAndVersionOf(tableEntry);
   }
 
   /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
@@ -131,7 +131,7 @@ public record Mount(String table, JsonObject description) {
     // Before Vault 1.0, all external plugins had the type "plugin", and their name was in the
     // mount's config.
     String name =
-        Json.object(description, "config")
+        Json.object(tableEntry, "config")
             .flatMap(config -> Json.text(config, "plugin_name"))
             .filter(_ -> type().equals("plugin"))
             .orElse(type());
@@ -139,8 +139,8 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns the storage prefix of the mount's entries within its namespace. */
-  public String folder() {
-    return rootType().equals("system")
+  public String storagePrefix() {
+    return typeWithoutNsPrefix().equals("system")
         ? "sys/"
         : (isAuthMethod() ? "auth/" : "logical/") + uuid() + "/";
   }
@@ -153,15 +153,15 @@ public record Mount(String table, JsonObject description) {
    * Returns whether every server supports this mount type, even if its plugin catalog doesn't list
    * it.
    */
-  public boolean isBuiltIn() {
-    return BUILT_IN.contains(rootType());
+  public boolean needsNoCatalogEntry() {
+    return BUILT_IN.contains(typeWithoutNsPrefix());
   }
 
   /**
    * Returns the type without the {@code ns_} prefix, which some built-in mounts have inside a
    * namespace.
    */
-  public String rootType() {
+  public String typeWithoutNsPrefix() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
@@ -169,18 +169,19 @@ public record Mount(String table, JsonObject description) {
    * Returns false for internal mounts such as {@code sys/} and {@code identity/}, which each server
    * creates itself.
    */
-  public boolean hasUserData() {
+  public boolean isUserMounted() {
     // The agent registry counts as internal too: Vault 2.0 Community has that mount, but no way to
     // use it.
-    return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
+    return !Set.of("system", "identity", "cubbyhole", "agent_registry")
+        .contains(typeWithoutNsPrefix());
   }
 
   /**
    * Returns whether the mount is tainted. Vault taints a mount before removing it, and it stays
    * tainted if its leases can't be revoked.
    */
-  public boolean isHalfRemoved() {
-    return Json.flag(description, "tainted").orElse(false);
+  public boolean isTainted() {
+    return Json.flag(tableEntry, "tainted").orElse(false);
   }
 
   /**
@@ -189,7 +190,7 @@ public record Mount(String table, JsonObject description) {
    */
   Pattern initialEntries() {
     return Pattern.compile(
-        switch (kindOf(description)) {
+        switch (typeAndVersionOf(tableEntry)) {
           case KV_V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
           case "pki" -> "config/(legacyMigrationBundleLog|auto-tidy-last-run)";
           case "ssh" -> "config/migrationLog";
@@ -201,24 +202,24 @@ public record Mount(String table, JsonObject description) {
 
   /** Returns whether the mount needs neither an external system nor an external plugin. */
   public boolean isSelfContained() {
-    String version = Json.text(description, "plugin_version").orElse("");
-    return SELF_CONTAINED.contains(rootType())
+    String version = Json.text(tableEntry, "plugin_version").orElse("");
+    return SELF_CONTAINED.contains(typeWithoutNsPrefix())
         && (version.isEmpty() || version.contains("builtin"));
   }
 
   /** Returns the mount's description and its non-default tuning, in the API's format. */
   public JsonObject settings() {
-    JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
+    JsonObject settings = Json.objectOrEmpty(tableEntry, "config").deepCopy();
     settings
         .asMap()
-        .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? seconds(value) : value);
-    settings.add("description", description.get("description"));
+        .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? nanosToSeconds(value) : value);
+    settings.add("description", tableEntry.get("description"));
     settings.asMap().values().removeIf(value -> value == null || UNSET.contains(value.toString()));
     return settings;
   }
 
   /** Converts a stored duration, in nanoseconds, to the seconds that the API uses. */
-  public static JsonElement seconds(JsonElement stored) {
+  public static JsonElement nanosToSeconds(JsonElement stored) {
     return stored instanceof JsonPrimitive nanos && nanos.isNumber()
         ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
         : stored;
@@ -229,7 +230,7 @@ public record Mount(String table, JsonObject description) {
    * which Vault Enterprise sets for mounts in other namespaces.
    */
   boolean isInRootNamespace() {
-    return Set.of("", "root").contains(Json.text(description, "namespace_id").orElse(""));
+    return Set.of("", "root").contains(Json.text(tableEntry, "namespace_id").orElse(""));
   }
 
   /**
@@ -246,11 +247,11 @@ public record Mount(String table, JsonObject description) {
    *
    * @param key the storage key, relative to the mount's prefix
    */
-  public boolean isOwnWork(String key) {
+  public boolean triggersExternalChanges(String key) {
     // In KV and cubbyhole mounts, users choose the storage keys, so a secret could match the
     // pattern by accident.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
-        && OWN_WORK.matcher(key).lookingAt();
+        && EXTERNAL_CHANGE_TRIGGERS.matcher(key).lookingAt();
   }
 
   /** Returns only the mount table's name, because the mount's settings can contain passwords. */

@@ -15,10 +15,11 @@ import vaultsnapshot.core.text.Json;
  * <p>HashiCorp Vault stores each table as one entry. OpenBao stores one entry per mount, under the
  * table's name, and also reads Vault's format.
  *
- * @param folder the namespace's storage prefix; empty for the root namespace
+ * @param storagePrefix the namespace's storage prefix; empty for the root namespace
  */
-public record MountTables(OpenSnapshot snapshot, String folder) {
-  public static final String ENTRIES = "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
+public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
+  public static final String STORAGE_KEY_REGEX =
+      "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
 
   public static final List<String> TABLES =
       List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
@@ -35,20 +36,20 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
    * Returns whether each mount table is stored as a single entry, as Vault does, instead of one
    * entry per mount.
    */
-  public boolean haveVaultsForm() {
-    return haveVaultsForm(snapshot.entries().keySet());
+  public boolean areSingleEntries() {
+    return areSingleEntries(snapshot.coreEntries().keySet());
   }
 
-  public static boolean haveVaultsForm(Set<String> keys) {
+  public static boolean areSingleEntries(Set<String> keys) {
     return keys.contains(TABLES.getFirst());
   }
 
   /** Returns a table's mounts, grouped by the storage key of the entry that lists them. */
   public Map<String, List<Mount>> entries(String table) throws IOException {
     Map<String, List<Mount>> entries = new TreeMap<>();
-    for (String key : snapshot.keys(folder + table)) {
-      if ((key + "/").startsWith(folder + table + "/")) {
-        JsonObject content = snapshot.json(key).orElseThrow();
+    for (String key : snapshot.coreKeysUnder(storagePrefix + table)) {
+      if ((key + "/").startsWith(storagePrefix + table + "/")) {
+        JsonObject content = snapshot.coreJson(key).orElseThrow();
         List<JsonObject> all =
             content.has("entries") ? Json.objects(content, "entries") : List.of(content);
         List<Mount> mounts = new ArrayList<>();

@@ -29,29 +29,29 @@ public final class Namespace {
   public static final String LIVE_VERSION_ADVICE =
       "For an overwritten KV v2 secret, use 'recover PATH --live-version N', which needs no snapshot.";
 
-  public static final String LIST = "core/namespaces/";
+  public static final String CHILD_RECORDS_PREFIX = "core/namespaces/";
 
   /**
    * The storage prefix of OpenBao's workflows within a namespace. It is outside {@code sys/},
    * although the workflows' API paths are under {@code sys/}.
    */
-  public static final String WORKFLOWS = "workflows/";
+  public static final String WORKFLOWS_PREFIX = "workflows/";
 
   private final OpenSnapshot snapshot;
   private final String path;
-  private final String folder;
+  private final String storagePrefix;
   private final List<Mount> mounts;
 
-  private Namespace(OpenSnapshot snapshot, String path, String folder) throws IOException {
+  private Namespace(OpenSnapshot snapshot, String path, String storagePrefix) throws IOException {
     this.path = path;
     this.snapshot = snapshot;
-    this.folder = folder;
+    this.storagePrefix = storagePrefix;
     this.mounts =
-        new MountTables(snapshot, folder)
+        new MountTables(snapshot, storagePrefix)
             .mounts().stream()
                 // Vault Enterprise keeps the mounts of all namespaces in the root namespace's
                 // table, so leave out those of other namespaces.
-                .filter(mount -> !folder.isEmpty() || mount.isInRootNamespace())
+                .filter(mount -> !storagePrefix.isEmpty() || mount.isInRootNamespace())
                 .toList();
   }
 
@@ -66,39 +66,40 @@ public final class Namespace {
     if (path.isEmpty()) {
       return new Namespace(snapshot, "", "");
     }
-    Map<String, String> folders = folders(snapshot);
-    String folder = folders.get(path + "/");
-    if (folder == null) {
+    Map<String, String> prefixes = storagePrefixesByPath(snapshot);
+    String prefix = prefixes.get(path + "/");
+    if (prefix == null) {
       throw new ExplainedException(
           "The snapshot has no namespace '%s'. Check VAULT_NAMESPACE. The snapshot has: %s"
-              .formatted(path, Printable.line(String.join(", ", folders.keySet()))));
+              .formatted(path, Printable.escapeLine(String.join(", ", prefixes.keySet()))));
     }
-    if (hasOwnKeys(snapshot, folder)) {
+    if (hasSeparateKeyring(snapshot, prefix)) {
       throw new ExplainedException(
           "The namespace '%s' has its own unseal keys. The CLI can't read such namespaces from a snapshot. %s"
               .formatted(path, LIVE_VERSION_ADVICE));
     }
-    return new Namespace(snapshot, path, folder);
+    return new Namespace(snapshot, path, prefix);
   }
 
   /**
    * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
    * root namespace, and the descendants of a namespace with its own unseal keys.
    */
-  public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
-    return snapshot.namespaceFolders().of(snapshot);
+  public static Map<String, String> storagePrefixesByPath(OpenSnapshot snapshot)
+      throws IOException {
+    return snapshot.namespacePrefixCache().of(snapshot);
   }
 
   /** Returns the paths of the namespaces whose API an administrator has locked. */
-  public static List<String> lockedIn(OpenSnapshot snapshot) throws IOException {
+  public static List<String> findLocked(OpenSnapshot snapshot) throws IOException {
     List<String> parents = new ArrayList<>(List.of(""));
-    folders(snapshot).values().stream()
-        .filter(folder -> !hasOwnKeys(snapshot, folder))
+    storagePrefixesByPath(snapshot).values().stream()
+        .filter(prefix -> !hasSeparateKeyring(snapshot, prefix))
         .forEach(parents::add);
     List<String> locked = new ArrayList<>();
     for (String parent : parents) {
-      for (String key : snapshot.keys(parent + LIST)) {
-        JsonObject child = snapshot.json(key).orElseThrow();
+      for (String key : snapshot.coreKeysUnder(parent + CHILD_RECORDS_PREFIX)) {
+        JsonObject child = snapshot.coreJson(key).orElseThrow();
         if (isLocked(child)) {
           locked.add(Json.text(child, "path").orElse(""));
         }
@@ -116,40 +117,43 @@ public final class Namespace {
   }
 
   /** Returns whether the namespace is encrypted with its own keyring instead of the cluster's. */
-  public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
-    return snapshot.entries().containsKey(folder + Keyring.ENTRY)
-        || hasLostOwnKeys(snapshot, folder);
+  public static boolean hasSeparateKeyring(OpenSnapshot snapshot, String prefix) {
+    return snapshot.coreEntries().containsKey(prefix + Keyring.ENTRY)
+        || hasLostSeparateKeyring(snapshot, prefix);
   }
 
   /**
    * Detects a half-deleted namespace that had its own keyring: OpenBao deletes the keyring before
    * the records that it encrypts.
    */
-  private static boolean hasLostOwnKeys(OpenSnapshot snapshot, String folder) {
-    for (String key : snapshot.keys(folder + "core/mounts")) {
-      if (snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)))) {
+  private static boolean hasLostSeparateKeyring(OpenSnapshot snapshot, String prefix) {
+    for (String key : snapshot.coreKeysUnder(prefix + "core/mounts")) {
+      if (snapshot
+          .keyring()
+          .canDecrypt(key, Objects.requireNonNull(snapshot.coreEntries().get(key)))) {
         return false;
       }
     }
-    return snapshot.entries().keySet().stream()
-        .anyMatch(key -> (key + "/").endsWith("core/" + folder) && isBeingDeleted(snapshot, key));
+    return snapshot.coreEntries().keySet().stream()
+        .anyMatch(key -> (key + "/").endsWith("core/" + prefix) && isBeingDeleted(snapshot, key));
   }
 
   /**
    * Returns whether a namespace is being deleted, which OpenBao marks as tainted.
    *
-   * @param key the storage key of the namespace's record, under its parent's {@link #LIST} prefix
+   * @param key the storage key of the namespace's record, under its parent's {@link
+   *     #CHILD_RECORDS_PREFIX} prefix
    */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
-      return snapshot.json(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
+      return snapshot.coreJson(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
     } catch (IOException unreadable) {
       return false;
     }
   }
 
-  public boolean isOfOpenBao() {
-    return ServerVersion.isOpenBao(snapshot.entries().keySet());
+  public boolean isOpenBao() {
+    return ServerVersion.isOpenBao(snapshot.coreEntries().keySet());
   }
 
   public OpenSnapshot snapshot() {
@@ -163,10 +167,10 @@ public final class Namespace {
   /** Returns the paths of the mounts that users enabled. */
   public List<String> mountPaths() {
     return mounts.stream()
-        .filter(Mount::hasUserData)
+        .filter(Mount::isUserMounted)
         .map(Mount::path)
         .sorted()
-        .map(Printable::line)
+        .map(Printable::escapeLine)
         .toList();
   }
 
@@ -178,7 +182,7 @@ public final class Namespace {
   }
 
   /** Opens a reader at the snapshot's first storage entry. The caller closes the reader. */
-  public EntryReader open() throws IOException {
+  public EntryReader openSnapshotReader() throws IOException {
     return new EntryReader(snapshot.archive().open());
   }
 
@@ -187,25 +191,25 @@ public final class Namespace {
   }
 
   /** Returns the entry's content, which stays readable after the reader has moved on. */
-  public Content<byte[]> content(EntryReader entry) {
+  public LazyContent<byte[]> content(EntryReader entry) {
     String key = entry.key();
     byte[] value = entry.value();
     return () -> snapshot.keyring().decrypt(key, value);
   }
 
   /** Returns the namespace's storage prefix, which is empty for the root namespace. */
-  public String folder() {
-    return folder;
+  public String storagePrefix() {
+    return storagePrefix;
   }
 
   /** Returns the full storage prefix of a mount's entries. */
-  public String folderOf(Mount mount) {
-    return folder + mount.folder();
+  public String storagePrefixOf(Mount mount) {
+    return storagePrefix + mount.storagePrefix();
   }
 
   /** Returns the mount's entries that match the pattern, by storage key relative to the mount. */
-  public Map<String, JsonObject> entries(Mount mount, Pattern keys) throws IOException {
-    return read(folderOf(mount), keys);
+  public Map<String, JsonObject> readEntries(Mount mount, Pattern keys) throws IOException {
+    return read(storagePrefixOf(mount), keys);
   }
 
   /**
@@ -224,14 +228,14 @@ public final class Namespace {
    * one by one. Check this before you treat the mount's entries as complete.
    */
   public Optional<String> whyIncomplete(Mount mount) {
-    if (!mount.isHalfRemoved() && !isAlsoInAnotherNamespace(mount)) {
+    if (!mount.isTainted() && !isAlsoInAnotherNamespace(mount)) {
       return Optional.empty();
     }
     return Optional.of(
         ("%s was being disabled or moved when the snapshot was taken, so its data may be"
                 + " incomplete. Choose an earlier snapshot with --snapshot, or specify the paths of"
                 + " individual items.")
-            .formatted(Printable.line(new NamespacedMount(path, mount).pathText())));
+            .formatted(Printable.escapeLine(new NamespacedMount(path, mount).pathText())));
   }
 
   /**
@@ -240,15 +244,15 @@ public final class Namespace {
    */
   private boolean isAlsoInAnotherNamespace(Mount mount) {
     String end = "/" + mount.uuid();
-    return snapshot.entries().keySet().stream()
-        .filter(key -> key.endsWith(end) && key.matches(MountTables.ENTRIES))
-        .anyMatch(key -> !key.startsWith(folder + "core/"));
+    return snapshot.coreEntries().keySet().stream()
+        .filter(key -> key.endsWith(end) && key.matches(MountTables.STORAGE_KEY_REGEX))
+        .anyMatch(key -> !key.startsWith(storagePrefix + "core/"));
   }
 
   /** Returns whether users have stored nothing in a mount. */
   public boolean isEmpty(Mount mount) throws IOException {
-    String prefix = folderOf(mount);
-    try (EntryReader reader = open()) {
+    String prefix = storagePrefixOf(mount);
+    try (EntryReader reader = openSnapshotReader()) {
       while (reader.next(prefix)) {
         if (!mount.initialEntries().matcher(reader.key().substring(prefix.length())).matches()) {
           return false;
@@ -259,18 +263,18 @@ public final class Namespace {
   }
 
   /** Returns the namespace's ACL policies by name. */
-  public Map<String, JsonObject> policies() throws IOException {
-    return read(folder + "sys/policy/", Pattern.compile(".+"));
+  public Map<String, JsonObject> readPolicies() throws IOException {
+    return read(storagePrefix + "sys/policy/", Pattern.compile(".+"));
   }
 
   /** Returns those of these policies that exist. It decrypts no others, which may be damaged. */
-  public Map<String, JsonObject> policies(Set<PolicyName> names) throws IOException {
-    return read(folder + "sys/policy/", name -> names.contains(new PolicyName(name)));
+  public Map<String, JsonObject> readPolicies(Set<PolicyName> names) throws IOException {
+    return read(storagePrefix + "sys/policy/", name -> names.contains(new PolicyName(name)));
   }
 
   /** Returns OpenBao's workflows by their names. */
-  public Map<String, JsonObject> workflows() throws IOException {
-    return read(folder + WORKFLOWS, Pattern.compile("(?s).+"));
+  public Map<String, JsonObject> readWorkflows() throws IOException {
+    return read(storagePrefix + WORKFLOWS_PREFIX, Pattern.compile("(?s).+"));
   }
 
   private Map<String, JsonObject> read(String prefix, Pattern keys) throws IOException {

@@ -34,13 +34,13 @@ public record NamespacedMount(String namespace, Mount entry) {
   }
 
   /** Returns the same mount at another path in its namespace. */
-  public NamespacedMount at(String path) {
-    return new NamespacedMount(namespace, entry.at(path));
+  public NamespacedMount withPath(String path) {
+    return new NamespacedMount(namespace, entry.withPath(path));
   }
 
   /** Returns the mount's namespace as a path prefix. */
   public String namespacePrefix() {
-    return FullPath.prefixOf(namespace);
+    return FullPath.namespacePrefix(namespace);
   }
 
   /** Returns the mount's UUID, which survives a move, but changes if the mount is enabled again. */
@@ -52,6 +52,6 @@ public record NamespacedMount(String namespace, Mount entry) {
    * Returns the mount accessor, by which aliases, MFA enforcements and policies refer to the mount.
    */
   public String accessor() {
-    return Json.text(entry.description(), "accessor").orElse("");
+    return Json.text(entry.tableEntry(), "accessor").orElse("");
   }
 }

@@ -5,10 +5,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 /** The cluster's keyring doesn't decrypt a snapshot that was expected to come from that cluster. */
 public final class OtherClusterException extends ExplainedException {
   public OtherClusterException() {
-    super(SealedSnapshot.OTHER_CLUSTER);
+    super(SealedSnapshot.OTHER_CLUSTER_MESSAGE);
   }
 
   public OtherClusterException(Throwable cause) {
-    super(SealedSnapshot.OTHER_CLUSTER, cause);
+    super(SealedSnapshot.OTHER_CLUSTER_MESSAGE, cause);
   }
 }

@@ -15,6 +15,6 @@ public record PackedArchive(Bytes bytes) implements SealedSnapshot.Archive {
 
   @Override
   public ArchiveContent open() throws IOException {
-    return ArchiveReader.owning(bytes.open());
+    return ArchiveReader.openUnverified(bytes.open());
   }
 }

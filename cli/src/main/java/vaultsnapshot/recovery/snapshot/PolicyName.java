@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record PolicyName(String text) implements Comparable<PolicyName> {
   /** The API prefix of a namespace's ACL policies. */
-  public static final String FOLDER = "sys/policies/acl/";
+  public static final String API_PREFIX = "sys/policies/acl/";
 
   public PolicyName {
     text = text.strip().toLowerCase(Locale.ROOT);
@@ -26,7 +26,7 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
 
   /** Returns the policy's path in a namespace, which has no trailing slash. */
   public FullPath pathIn(String namespace) {
-    return FullPath.of(namespace, FOLDER + text);
+    return FullPath.of(namespace, API_PREFIX + text);
   }
 
   /**
@@ -36,8 +36,11 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
    */
   public static Optional<FullPath> normalizeIn(FullPath path, Set<String> namespaces) {
     String prefix =
-        Folders.upFrom(path.text()).stream().filter(namespaces::contains).findFirst().orElse("")
-            + FOLDER;
+        PathPrefixes.selfAndParents(path.text()).stream()
+                .filter(namespaces::contains)
+                .findFirst()
+                .orElse("")
+            + API_PREFIX;
     return Optional.of(path.text())
         .filter(text -> text.startsWith(prefix))
         .map(text -> new FullPath(prefix + new PolicyName(text.substring(prefix.length())).text()));

@@ -24,8 +24,8 @@ public final class RevokedTokens {
       throws IOException {
     List<String> prefixes = new ArrayList<>();
     for (String each : from.readableNamespaces()) {
-      if (FullPath.prefixOf(each).startsWith(FullPath.prefixOf(namespace))) {
-        prefixes.add(from.namespace(each).folder() + TOKEN_LEASES);
+      if (FullPath.namespacePrefix(each).startsWith(FullPath.namespacePrefix(namespace))) {
+        prefixes.add(from.namespace(each).storagePrefix() + TOKEN_LEASES);
       }
     }
     // Add a second, because a snapshot's time is rounded to seconds.
@@ -43,9 +43,9 @@ public final class RevokedTokens {
     return count.get();
   }
 
-  private static boolean outlasts(String key, Content<byte[]> lease, Instant end) {
+  private static boolean outlasts(String key, LazyContent<byte[]> lease, Instant end) {
     try {
-      return !Leases.read("", key, lease.read()).endsBy(end);
+      return !Leases.read("", key, lease.read()).expiresBy(end);
     } catch (IOException unreadable) {
       // The count is only a hint, so a damaged lease must not stop the command.
       return false;

@@ -14,7 +14,7 @@ import java.util.Set;
  * @param number the version number, such as {@code 2.7.2}; empty before Vault 1.9, which stored
  *     none
  */
-public record ServerVersion(boolean openBao, Optional<Version> number) {
+public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
   /**
    * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is {@code
    * core/master}.
@@ -44,14 +44,14 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
   public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant newest = Instant.MIN;
     Optional<Version> number = Optional.empty();
-    for (String key : snapshot.keys(VERSIONS)) {
-      Instant installed = snapshot.read(key, Installed.class).orElseThrow().time();
+    for (String key : snapshot.coreKeysUnder(VERSIONS)) {
+      Instant installed = snapshot.readCore(key, Installed.class).orElseThrow().time();
       if (installed.isAfter(newest)) {
         newest = installed;
         number = Optional.of(Version.parse(key.substring(VERSIONS.length())));
       }
     }
-    return new ServerVersion(isOpenBao(snapshot.entries().keySet()), number);
+    return new ServerVersion(isOpenBao(snapshot.coreEntries().keySet()), number);
   }
 
   /**
@@ -73,7 +73,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
   }
 
   private static boolean hasOpenBaosForm(Set<String> keys) {
-    return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
+    return keys.contains(OPENBAO_KEY) || !MountTables.areSingleEntries(keys);
   }
 
   /**
@@ -91,11 +91,11 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
    * Returns the same product with the version that a server reported, or this version if the string
    * isn't a version number.
    */
-  public ServerVersion reporting(String version) {
+  public ServerVersion withReportedVersion(String version) {
     if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
       return this;
     }
-    return new ServerVersion(openBao, Optional.of(Version.parse(version)));
+    return new ServerVersion(isOpenBao, Optional.of(Version.parse(version)));
   }
 
   /**
@@ -104,7 +104,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
    */
   public boolean isOlderThan(ServerVersion other) {
     // A missing number counts as oldest, because only servers before Vault 1.9 store none.
-    return other.openBao == openBao
+    return other.isOpenBao == isOpenBao
         && other.number.isPresent()
         && (number.isEmpty() || release(other.number.get()).compareTo(release(number.get())) > 0);
   }
@@ -112,7 +112,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
   /** Returns the version without its patch number, such as 2.7. */
   ServerVersion minor() {
     return new ServerVersion(
-        openBao,
+        isOpenBao,
         number.map(
             whole -> Version.parse(whole.toString().replaceFirst("^(\\d+\\.\\d+).*", "$1"))));
   }
@@ -128,6 +128,6 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
 
   @Override
   public String toString() {
-    return (openBao ? "OpenBao " : "Vault ") + number.map(Version::toString).orElse("before 1.9");
+    return (isOpenBao ? "OpenBao " : "Vault ") + number.map(Version::toString).orElse("before 1.9");
   }
 }

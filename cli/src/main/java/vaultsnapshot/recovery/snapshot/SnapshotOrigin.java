@@ -26,21 +26,23 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private final Map<String, byte[]> sealEntries = new HashMap<>();
   private final SealLayout sealLayout = new SealLayout();
   private Set<String> nonVoters = Set.of();
-  private StoredKeys keys = StoredKeys.NONE;
+  private KeyFingerprints keyFingerprints = KeyFingerprints.NONE;
 
   @Override
   public void accept(String key, byte[] value) {
     sealLayout.add(key);
-    keys = keys.with(key, value);
+    keyFingerprints = keyFingerprints.with(key, value);
     if (key.startsWith(ENGINES)) {
       int end = key.indexOf('/', ENGINES.length());
       engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
-    } else if (key.equals(SealedSnapshot.SEAL_CONFIG) || key.equals(SealedSnapshot.ROOT_KEY)) {
+    } else if (key.equals(SealedSnapshot.SEAL_CONFIG)
+        || key.equals(SealedSnapshot.ROOT_KEY_ENTRY)) {
       sealEntries.put(key, value);
     } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_POLICY)) {
       coreKeys.add(key);
     } else if (key.equals(SealedSnapshot.NON_VOTERS)) {
-      nonVoters = Json.object(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
+      nonVoters =
+          Json.parseObject(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
     }
   }
 
@@ -100,19 +102,19 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   /** Returns the seal of the cluster when it wrote the snapshot. */
   public Seal seal() {
-    if (sealLayout.unknown().isPresent()) {
+    if (sealLayout.describeIfUnsupported().isPresent()) {
       return Seal.NOT_FOUND;
     }
     byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG, new byte[0]);
-    byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY, new byte[0]);
+    byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY_ENTRY, new byte[0]);
     String type =
-        Json.object(new String(configuration, StandardCharsets.UTF_8))
-            .flatMap(json -> Json.line(json, "type"))
+        Json.parseObject(new String(configuration, StandardCharsets.UTF_8))
+            .flatMap(json -> Json.printableText(json, "type"))
             .orElse("");
     return Seal.of(type, new SealedMessage(rootKey));
   }
 
-  public StoredKeys keys() {
-    return keys;
+  public KeyFingerprints keyFingerprints() {
+    return keyFingerprints;
   }
 }

@@ -44,7 +44,7 @@ final class SpareKeyCipher {
             base64.encodeToString(salt),
             "");
     byte[] key = derive(header, recoveryKey);
-    byte[] encrypted = AesGcm.encrypt(key, rootKey, header.header());
+    byte[] encrypted = AesGcm.encrypt(key, rootKey, header.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
     return header.withEncryptedRootKey(base64.encodeToString(encrypted));
   }
@@ -54,7 +54,10 @@ final class SpareKeyCipher {
     byte[] key = derive(spare, recoveryKey);
     Optional<byte[]> rootKey =
         AesGcm.decrypt(
-            key, Base64.getDecoder().decode(spare.encryptedRootKey()), 0, spare.header());
+            key,
+            Base64.getDecoder().decode(spare.encryptedRootKey()),
+            0,
+            spare.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
     return rootKey;
   }

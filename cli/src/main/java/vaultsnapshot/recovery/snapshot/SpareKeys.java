@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
@@ -104,7 +104,7 @@ public final class SpareKeys {
     } finally {
       Arrays.fill(recoveryKey, (byte) 0);
     }
-    throw new WrongKeyException(advice(openedAny).formatted(times()));
+    throw new WrongKeyException(advice(openedAny).formatted(describeCreationTimes()));
   }
 
   private String advice(boolean openedAny) {
@@ -117,7 +117,7 @@ public final class SpareKeys {
   }
 
   private boolean hasRootKeyOfSnapshot(SpareKey spare) {
-    return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
+    return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealFingerprint.ROOT_KEY));
   }
 
   /**
@@ -125,7 +125,7 @@ public final class SpareKeys {
    * snapshot was taken.
    */
   public boolean hasRecoveryKeysOfSnapshot() {
-    String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
+    String stored = snapshot.sha256(SealFingerprint.RECOVERY_KEY);
     return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));
   }
 
@@ -133,9 +133,9 @@ public final class SpareKeys {
    * Returns, for a message, the creation times of the spare keys that have the snapshot's root key.
    * If none has it, returns those of all spare keys for the snapshot's KMS key.
    */
-  public String times() {
+  public String describeCreationTimes() {
     List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
-    return Problems.firstOf(
+    return InputProblems.joinFirstTen(
         (fitting.isEmpty() ? candidates : fitting).stream().map(SpareKey::createdAt).toList(),
         ", ");
   }

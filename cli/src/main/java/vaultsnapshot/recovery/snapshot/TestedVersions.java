@@ -25,7 +25,7 @@ public final class TestedVersions {
   /** Returns the newest tested version of the same product. */
   public static ServerVersion newestFor(ServerVersion version) {
     return ALL.stream()
-        .filter(tested -> tested.openBao() == version.openBao())
+        .filter(tested -> tested.isOpenBao() == version.isOpenBao())
         .max(Comparator.comparing(tested -> tested.number().orElseThrow()))
         .orElseThrow();
   }
@@ -34,7 +34,7 @@ public final class TestedVersions {
    * Returns whether {@code version} is newer than all tested versions of its product. Patch numbers
    * are ignored.
    */
-  public static boolean areOlderThan(ServerVersion version) {
+  public static boolean isNewerThanTested(ServerVersion version) {
     return newestFor(version).isOlderThan(version.minor());
   }
 

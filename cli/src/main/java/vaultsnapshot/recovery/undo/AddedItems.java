@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
@@ -37,7 +37,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
-    boolean isRevert = states.mode.revertsRun();
+    boolean isRevert = states.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
     UndoSelection listed = isRevert ? selection.withoutExclusions() : selection;
     List<ChangedItem> created =
@@ -48,7 +48,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
     Set<String> deleted = isRevert ? findDeletedKeys(created) : Set.of();
     Map<FullPath, Optional<FullPath>> identities = currentPathsOfIdentities();
     return created.stream()
-        .filter(item -> !deleted.contains(item.source().key()))
+        .filter(item -> !deleted.contains(item.parsedKey().storageKey()))
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
         .filter(path -> listed.wants(ItemRef.of("", path)))
@@ -61,16 +61,18 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
    * exist, and items whose mount's storage prefix is gone, which may have moved.
    */
   private Set<String> findDeletedKeys(List<ChangedItem> items) throws IOException {
-    Set<String> folders =
-        states.now.mounts().values().stream().map(MountState::folder).collect(Collectors.toSet());
+    Set<String> prefixes =
+        states.now.mounts().values().stream()
+            .map(MountState::storagePrefix)
+            .collect(Collectors.toSet());
     Set<String> keys =
         items.stream()
-            .map(ChangedItem::source)
-            .filter(source -> FORMS_WITH_OWN_KEY.contains(source.type().form()))
-            .filter(source -> folders.contains(source.folder()))
-            .map(RecordName::key)
+            .map(ChangedItem::parsedKey)
+            .filter(parsedKey -> FORMS_WITH_OWN_KEY.contains(parsedKey.type().form()))
+            .filter(parsedKey -> prefixes.contains(parsedKey.mountStoragePrefix()))
+            .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toCollection(HashSet::new));
-    KnownDamage.reveal(current).scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
+    KnownDamage.withDamagedRecords(current).scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
     return keys;
   }
 
@@ -81,10 +83,10 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
    */
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities() {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
-    for (MountState mount : states.to.mounts().values()) {
-      IdentityStore before = states.from.identitiesIn(mount.folder());
-      IdentityStore now = states.now.identitiesIn(mount.folder());
-      for (Identity identity : states.to.identitiesIn(mount.folder()).all()) {
+    for (MountState mount : states.after.mounts().values()) {
+      IdentityStore before = states.before.identitiesIn(mount.storagePrefix());
+      IdentityStore now = states.now.identitiesIn(mount.storagePrefix());
+      for (Identity identity : states.after.identitiesIn(mount.storagePrefix()).all()) {
         paths.put(
             mount.path().resolve(identity.path()),
             now.get(identity.id())

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.merge.Leftover;
-import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
@@ -31,23 +31,23 @@ record FollowUpFinder(
    * Returns the selected CAs that the incident deleted and that their parent CA has since revoked.
    * They are only reported, because a revocation can't be undone.
    */
-  List<Leftover> findRevokedCas() throws IOException, InterruptedException {
+  List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
     LiveMounts live = new LiveMounts(DataApi.of(cluster.session(), ""));
     Set<ItemRef> revoked =
         StoredIssuers.findRevoked(older, older.all(), this::isChosenAndDeleted, live).keySet();
     return revoked.stream()
-        .map(issuer -> new Leftover(issuer, MergeSkipReason.REVOKED, List.of()))
+        .map(issuer -> new UnrevertedChange(issuer, MergeSkipReason.REVOKED, List.of()))
         .toList();
   }
 
   private boolean isChosenAndDeleted(NamespacedMount mount, ItemRef item) {
-    boolean wasMountDeleted = states.to.mount(mount.uuid()).isEmpty();
+    boolean wasMountDeleted = states.after.mount(mount.uuid()).isEmpty();
     if (wasMountDeleted) {
-      return selection.wantsWith(mount.path(), item);
+      return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
     return selection.wants(item)
         && isTouched(item.id())
-        && !states.to.items().containsKey(item.id());
+        && !states.after.items().containsKey(item.id());
   }
 
   /**
@@ -58,7 +58,7 @@ record FollowUpFinder(
    *     checked, because an item that an interrupted undo has already recreated no longer shows up
    *     as changed
    */
-  Merge findFollowUps(boolean endsNow) throws IOException, InterruptedException {
+  MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     Repairs repairs =
         new Repairs(
             older,
@@ -66,12 +66,12 @@ record FollowUpFinder(
             Optional.of(cluster.mounts()),
             (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
             role -> hasLostPassword(role, endsNow));
-    return new Merge(List.copyOf(repairs.find(older.all())), List.of());
+    return new MergeResult(List.copyOf(repairs.find(older.all())), List.of());
   }
 
   private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
     if (endsNow) {
-      return selection.wantsWith(mount.path(), item);
+      return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
     return isChosenAndDeleted(mount, item) || (selection.wants(item) && isTouched(item.id()));
   }
@@ -81,7 +81,7 @@ record FollowUpFinder(
    * the incident changed or deleted, and of related ones, such as the other CAs of the same engine.
    */
   private boolean isTouched(String id) {
-    return states.from.items().containsKey(id);
+    return states.before.items().containsKey(id);
   }
 
   /**
@@ -92,7 +92,7 @@ record FollowUpFinder(
     if (endsNow && !isTouched(role.id())) {
       return false;
     }
-    StoredItem damaged = states.to.items().get(role.id());
+    StoredItem damaged = states.after.items().get(role.id());
     return damaged == null || !Repairs.hasSameRotation(role, damaged);
   }
 }

@@ -8,15 +8,15 @@ import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.write.api.ApiComparer;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 import vaultsnapshot.recovery.write.api.SystemComparer;
 import vaultsnapshot.vault.DataApi;
 
@@ -27,31 +27,33 @@ import vaultsnapshot.vault.DataApi;
  */
 record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
 
-  Probe.Reading read(Revert.Item item) throws IOException, InterruptedException {
-    RecordName record = item.inEitherState().source();
+  Probe.ItemState read(WantedWrite.Item item) throws IOException, InterruptedException {
+    ParsedStorageKey record = item.wantedOrCurrent().parsedKey();
     // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
     // exists, it was merged into the running cluster's format. If it was deleted, it comes
     // unchanged from the snapshot.
     boolean fromOpenBao =
-        item.expected().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOfOpenBao();
+        item.current().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOpenBao();
     ApiComparer comparer =
-        new ApiComparer(liveMount(item.mount()), new Products(fromOpenBao, isOpenBao));
+        new ApiComparer(
+            liveMount(item.mount()), new SourceAndTargetProducts(fromOpenBao, isOpenBao));
     LiveComparison wanted = comparer.compare(record, item.wanted());
-    boolean expectsNothing = item.expected().isEmpty() && !item.inEitherState().isSettings();
+    boolean expectsNothing = item.current().isEmpty() && !item.wantedOrCurrent().isSettings();
     return readingOf(
         wanted,
         () ->
-            expectsNothing ? isMissing(wanted) : isSame(comparer.compare(record, item.expected())));
+            expectsNothing ? isMissing(wanted) : isSame(comparer.compare(record, item.current())));
   }
 
-  Probe.Reading read(Revert.Settings settings) throws IOException, InterruptedException {
+  Probe.ItemState read(WantedWrite.Settings settings) throws IOException, InterruptedException {
     ApiComparer comparer =
-        new ApiComparer(liveMount(settings.mount()), new Products(isOpenBao, isOpenBao));
+        new ApiComparer(
+            liveMount(settings.mount()), new SourceAndTargetProducts(isOpenBao, isOpenBao));
     return readingOf(
         comparer.compareSettings(settings.type(), settings.mount(), settings.wanted()),
         () ->
             isSame(
-                comparer.compareSettings(settings.type(), settings.mount(), settings.expected())));
+                comparer.compareSettings(settings.type(), settings.mount(), settings.current())));
   }
 
   /**
@@ -59,18 +61,20 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
    * record can be outdated, so the wanted path is derived from the current location of the quota's
    * mount, or taken from the live quota if the path isn't being reverted.
    */
-  Probe.Reading read(Revert.Quota quota) throws IOException, InterruptedException {
-    LiveMount system = liveMount(older.system(""));
-    String name = quota.wanted().source().itemName();
+  Probe.ItemState read(WantedWrite.Quota quota) throws IOException, InterruptedException {
+    LiveMount system = liveMount(older.systemMount(""));
+    String name = quota.wanted().parsedKey().itemName();
     JsonObject old = quota.wanted().fields();
     String livePath = system.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
     String path = Quotas.pathOf(old);
-    if (quota.limited().isPresent()) {
+    if (quota.limitedMount().isPresent()) {
       LiveMount mount =
-          new LiveMounts(api.run()).find(quota.limited().get()).orElseThrow(ChangedSincePlan::new);
+          new LiveMounts(api.run())
+              .find(quota.limitedMount().get())
+              .orElseThrow(ChangedSincePlan::new);
       path = mount.fullPath() + Quotas.suffixOf(old);
     } else if (quota
-        .expected()
+        .current()
         .filter(now -> Quotas.pathOf(now.fields()).equals(Quotas.pathOf(old)))
         .isPresent()) {
       path = livePath;
@@ -79,14 +83,14 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
     return readingOf(
         wanted,
         () ->
-            quota.expected().isEmpty()
+            quota.current().isEmpty()
                 ? isMissing(wanted)
                 : isSame(
                     SystemComparer.compareQuota(
-                        system, name, quota.expected().get().fields(), livePath)));
+                        system, name, quota.current().get().fields(), livePath)));
   }
 
-  private static Probe.Reading readingOf(LiveComparison wanted, Task<Boolean> isAsExpected)
+  private static Probe.ItemState readingOf(LiveComparison wanted, Task<Boolean> isAsExpected)
       throws IOException, InterruptedException {
     if (isSame(wanted)) {
       return Probe.DONE;
@@ -110,7 +114,7 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
    */
   LiveMount liveMount(NamespacedMount mount) throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(api.run(), mount);
-    if (!mount.entry().isPermanent()) {
+    if (!mount.entry().existsInEveryNamespace()) {
       live.requireUnchanged();
     }
     return live;

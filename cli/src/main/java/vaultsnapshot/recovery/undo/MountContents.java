@@ -21,10 +21,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * The items and settings of one mount in one snapshot. They stay usable after the snapshot is
@@ -38,17 +38,17 @@ final class MountContents {
   MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     mountPath = mount.pathText();
     OpenSnapshot snapshot = mounts.snapshot();
-    RecordNames names = new RecordNames(snapshot);
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        List.of(mounts.folderOf(mount)),
+        List.of(mounts.storagePrefixOf(mount)),
         (key, content) -> {
-          RecordName name = names.of(key);
-          RecordType.Form form = name.type().form();
-          if (form.isEntry() || form.hasDefaults()) {
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          RecordType.Form form = parsedKey.type().form();
+          if (form.isUserItem() || form.hasDefaults()) {
             byte[] record = content.read();
             byte[] hash = Sha256.newDigest().digest(record);
-            for (ItemPart part : RecordReader.read(name, record, takenAt)) {
+            for (ItemPart part : RecordReader.read(parsedKey, record, takenAt)) {
               partsById.put(part.id(), part);
               recordHashesById.put(part.id(), hash);
             }
@@ -100,7 +100,7 @@ final class MountContents {
     MessageDigest digest = Sha256.newDigest();
     for (ItemPart part : new TreeMap<>(partsById).values()) {
       JsonObject fields = part.fields().deepCopy();
-      part.type().fields().ignored().forEach(fields::remove);
+      part.type().fieldRules().ignored().forEach(fields::remove);
       omittedFields.forEach(fields::remove);
       digest.update(Json.of(part.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
     }

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.MountMerge;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -28,20 +28,21 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
    */
   private record Move(NamespacedMount now, NamespacedMount target, PlannedChange change) {}
 
-  public List<WriteStep> steps(List<ListedWrite<Revert>> all) {
+  public List<WriteStep> steps(List<ListedWrite<WantedWrite>> all) {
     List<WriteStep> steps = new ArrayList<>();
     List<Move> open = new ArrayList<>();
-    for (ListedWrite<Revert> write : all) {
-      if (write.wanted() instanceof Revert.Move move) {
-        open.add(new Move(move.expected(), move.original(), write.change()));
-      } else if (write.wanted() instanceof Revert.WholeMount mount) {
+    for (ListedWrite<WantedWrite> write : all) {
+      if (write.wanted() instanceof WantedWrite.Move move) {
+        open.add(new Move(move.current(), move.original(), write.change()));
+      } else if (write.wanted() instanceof WantedWrite.WholeMount mount) {
         mount
             .successor()
             .filter(successor -> pause.movedAside().containsKey(successor.uuid()))
             .ifPresent(successor -> steps.add(repointQuotas(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
           open.add(
-              new Move(MountMerge.waiting(mount.original()), mount.original(), write.change()));
+              new Move(
+                  MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
         }
       }
     }
@@ -52,7 +53,8 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
           free.orElseGet(
               () -> open.stream().filter(move -> isInTheWay(move, open)).findFirst().orElseThrow());
       open.remove(next);
-      NamespacedMount target = free.isPresent() ? next.target() : MountMerge.waiting(next.target());
+      NamespacedMount target =
+          free.isPresent() ? next.target() : MountMerge.atTemporaryPath(next.target());
       steps.add(
           WriteStep.of(
               Phase.MOVES,
@@ -74,14 +76,14 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
     return open.stream().anyMatch(other -> other.target().path().overlaps(move.now().path()));
   }
 
-  private Probe.Reading read(NamespacedMount now, NamespacedMount target)
+  private Probe.ItemState read(NamespacedMount now, NamespacedMount target)
       throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(api.run(), now);
     if (Remount.isAt(api.run(), target)) {
       return Probe.DONE;
     }
     if (!Remount.isAt(api.run(), now)) {
-      throw live.changedSincePlan();
+      throw live.changedSincePlanError();
     }
     return new Probe.Pending(() -> Remount.move(live, target));
   }
@@ -93,14 +95,14 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
    */
   private WriteStep repointQuotas(NamespacedMount successor, PlannedChange change) {
     FullPath aside =
-        successor.at(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();
+        successor.withPath(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();
     return WriteStep.of(
         Phase.DATA,
         successor.namespace(),
         List.of(change),
-        Probe.blind(() -> {
+        Probe.unverifiable(() -> {
           try {
-            Remount.repoint(api.run(), planned.limits(), successor.path(), aside);
+            Remount.repoint(api.run(), planned.rateLimits(), successor.path(), aside);
           } catch (ExplainedException failure) {
             throw Remount.quotaFailure(aside, failure);
           }

@@ -7,14 +7,14 @@ import java.util.function.Predicate;
  * a deleted one. Renaming it lets the undo recover the original without destroying anything.
  */
 final class ReplacedName {
-  static final String END = "-replaced";
+  static final String SUFFIX = "-replaced";
 
   private ReplacedName() {}
 
   static String of(String name, Predicate<String> isFree) {
-    String free = name + END;
+    String free = name + SUFFIX;
     for (int number = 2; !isFree.test(free); number++) {
-      free = name + END + "-" + number;
+      free = name + SUFFIX + "-" + number;
     }
     return free;
   }

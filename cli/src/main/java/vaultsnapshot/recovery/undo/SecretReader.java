@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
@@ -36,9 +36,9 @@ final class SecretReader {
   private static final int MANY = 10_000;
 
   private final OpenSnapshot snapshot;
-  private final Namespace home;
+  private final Namespace namespace;
   private final NamespacedMount engine;
-  private final String folder;
+  private final String storagePrefix;
   private final Predicate<String> needsValue;
   private final Map<String, SecretState> states = new LinkedHashMap<>();
 
@@ -57,9 +57,9 @@ final class SecretReader {
   SecretReader(SnapshotMounts mounts, NamespacedMount engine, Predicate<String> needsValue) {
     this.needsValue = needsValue;
     this.snapshot = mounts.snapshot();
-    this.home = mounts.home(engine);
+    this.namespace = mounts.namespaceContaining(engine);
     this.engine = engine;
-    this.folder = mounts.folderOf(engine);
+    this.storagePrefix = mounts.storagePrefixOf(engine);
   }
 
   /**
@@ -68,16 +68,16 @@ final class SecretReader {
    * @param secrets the secrets to read, as a map from each name to its storage record. The records
    *     may come from another snapshot
    */
-  Map<String, SecretState> read(Map<String, RecordName> secrets)
+  Map<String, SecretState> read(Map<String, ParsedStorageKey> secrets)
       throws IOException, InterruptedException {
-    KvMount mount = KvMount.of(engine.entry(), home).orElseThrow();
-    if (mount.versioned()) {
+    KvMount mount = KvMount.of(engine.entry(), namespace).orElseThrow();
+    if (mount.isVersioned()) {
       readVersioned(mount, secrets);
     } else {
       snapshot.scan(
-          secrets.keySet().stream().map(folder::concat).toList(),
+          secrets.keySet().stream().map(storagePrefix::concat).toList(),
           (key, content) -> {
-            String name = key.substring(folder.length());
+            String name = key.substring(storagePrefix.length());
             if (secrets.containsKey(name)) {
               put(
                   new SecretState(
@@ -98,33 +98,35 @@ final class SecretReader {
     return states;
   }
 
-  private void readVersioned(KvMount mount, Map<String, RecordName> secrets)
+  private void readVersioned(KvMount mount, Map<String, ParsedStorageKey> secrets)
       throws IOException, InterruptedException {
-    List<String> keys = secrets.values().stream().map(RecordName::key).toList();
+    List<String> keys = secrets.values().stream().map(ParsedStorageKey::storageKey).toList();
     // Seek directly to the given storage keys only if they are few and all are KV v2 metadata keys.
     // Keys from a snapshot taken before an upgrade from KV v1 don't exist in this snapshot.
-    boolean hasKeys =
-        keys.size() < MANY && keys.stream().allMatch(key -> key.startsWith(mount.namePrefix()));
+    boolean seeksByKey =
+        keys.size() < MANY
+            && keys.stream().allMatch(key -> key.startsWith(mount.listingStoragePrefix()));
     Instant takenAt = snapshot.takenAt();
     Map<String, KvMetadata> readable = new HashMap<>();
     snapshot.scan(
-        hasKeys ? keys : List.of(mount.namePrefix()),
+        seeksByKey ? keys : List.of(mount.listingStoragePrefix()),
         (key, content) -> {
           KvMetadata secret = KvMetadata.read(key, content.read());
           if (secrets.containsKey(secret.name())) {
             boolean hasValue = !secret.isDeleted(takenAt);
             put(withoutValue(secret, hasValue));
-            if (hasValue && needsValue.test(folder + secret.name())) {
+            if (hasValue && needsValue.test(storagePrefix + secret.name())) {
               readable.put(secret.name(), secret);
             }
           }
         });
     KvVersions.readNewest(
-        home,
+        namespace,
         mount,
         readable.values(),
         (name, value) ->
-            states.computeIfPresent(folder + name, (_, state) -> state.withValue(parse(value))));
+            states.computeIfPresent(
+                storagePrefix + name, (_, state) -> state.withValue(parse(value))));
   }
 
   private SecretState withoutValue(KvMetadata secret, boolean hasValue) {
@@ -136,13 +138,13 @@ final class SecretReader {
         sharedSettings.computeIfAbsent(secret.settings(), settings -> settings),
         secret.currentVersion(),
         secret.createdTime(secret.currentVersion()),
-        secret.end(),
+        secret.newestDeletionTime(),
         secret.destroyedVersions().stream().map(String::valueOf).toList(),
-        secret.readableVersions().size() + secret.destroyedVersions().size());
+        secret.undestroyedVersions().size() + secret.destroyedVersions().size());
   }
 
   private void put(SecretState state) {
-    states.put(folder + state.name(), state);
+    states.put(storagePrefix + state.name(), state);
   }
 
   /**
@@ -152,6 +154,8 @@ final class SecretReader {
    */
   private static JsonElement parse(byte[] value) {
     String text = new String(value, UTF_8);
-    return Json.object(text).map(JsonElement.class::cast).orElseGet(() -> new JsonPrimitive(text));
+    return Json.parseObject(text)
+        .map(JsonElement.class::cast)
+        .orElseGet(() -> new JsonPrimitive(text));
   }
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
@@ -28,33 +28,33 @@ final class SecretTimes {
       List<ChangedItem> changes, OpenSnapshot from, OpenSnapshot to, TimeWindow window)
       throws IOException {
     Map<FullPath, WriteTimes> found = new HashMap<>();
-    Map<String, RecordName> candidates = new HashMap<>();
+    Map<String, ParsedStorageKey> candidates = new HashMap<>();
     for (ChangedItem item : changes) {
-      if (item.source().type().form() == RecordType.Form.KV_METADATA
+      if (item.parsedKey().type().form() == RecordType.Form.KV_METADATA
           && item.change().at().isPresent()) {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.
         WriteTimes last = new WriteTimes(List.of(item.change().at().get()), false);
         item.paths().forEach(path -> found.put(new FullPath(path), last));
         if (!item.change().createdAgain()) {
-          candidates.put(item.source().key(), item.source());
+          candidates.put(item.parsedKey().storageKey(), item.parsedKey());
         }
       }
     }
-    Map<String, byte[]> earlier = from.getAll(candidates.keySet());
+    Map<String, byte[]> earlier = from.readAll(candidates.keySet());
     Instant takenAt = to.takenAt();
 
     to.scan(
         earlier.keySet(),
         (key, content) -> {
           byte[] old = earlier.get(key);
-          RecordName name = candidates.get(key);
-          if (old != null && name != null) {
+          ParsedStorageKey parsedKey = candidates.get(key);
+          if (old != null && parsedKey != null) {
             KvMetadata secret = KvMetadata.read(key, content.read());
             List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, old), takenAt);
             if (!times.isEmpty()) {
               found.put(
-                  new FullPath(name.mountPath() + secret.name()),
+                  new FullPath(parsedKey.mountPath() + secret.name()),
                   new WriteTimes(times, times.stream().allMatch(window::excludes)));
             }
           }

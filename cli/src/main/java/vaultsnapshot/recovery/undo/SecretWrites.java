@@ -12,9 +12,9 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
-import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
@@ -35,27 +35,27 @@ record SecretWrites(LiveMount live, StepWriter writer) {
    */
   private static final int MANY = 1_000;
 
-  void run(SnapshotMounts older, List<Revert.KvSecret> secrets)
+  void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
       throws IOException, InterruptedException {
-    Map<String, Revert.KvSecret> withValue = new HashMap<>();
+    Map<String, WantedWrite.KvSecret> withValue = new HashMap<>();
     NamespacedMount old = older.byUuid(live.uuid()).orElseThrow();
     ParallelCalls.run(
         live.api().parallelism(),
         calls -> {
-          for (Revert.KvSecret secret : secrets) {
-            if (secret.getsOldValue()) {
+          for (WantedWrite.KvSecret secret : secrets) {
+            if (secret.revertsValue()) {
               withValue.put(secret.old().name(), secret);
             } else {
               calls.add(() -> write(secret, Optional::empty));
             }
           }
-          new KvSecrets(older.home(old))
+          new KvSecrets(older.namespaceContaining(old))
               .read(
                   old.entry(),
                   withValue.size() < MANY ? withValue.keySet() : List.of(""),
                   new Newest(withValue.keySet()),
                   (path, value) -> {
-                    Revert.KvSecret secret =
+                    WantedWrite.KvSecret secret =
                         Objects.requireNonNull(
                             withValue.get(path.substring(old.entry().path().length())));
                     calls.add(() -> write(secret, () -> Optional.of(value.read())));
@@ -63,12 +63,12 @@ record SecretWrites(LiveMount live, StepWriter writer) {
         });
   }
 
-  private void write(Revert.KvSecret secret, Content<Optional<KvSecret>> value)
+  private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
-    writer.attempt(secret.item().path(), Probe.trusting(() -> read(secret, value.read())));
+    writer.attempt(secret.item().path(), Probe.withoutReadBack(() -> read(secret, value.read())));
   }
 
-  private Probe.Reading read(Revert.KvSecret secret, Optional<KvSecret> value)
+  private Probe.ItemState read(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
     LiveSecret current = new LiveSecret(live, secret.old().name(), Json.of());
     if (isAsExpected(current, secret)) {
@@ -78,13 +78,13 @@ record SecretWrites(LiveMount live, StepWriter writer) {
         value.isEmpty()
             ? current.hasMetadata()
             : current.hasNewValue(
-                value.get(), secret.expected().map(SecretState::version).orElse(0L));
+                value.get(), secret.current().map(SecretState::version).orElse(0L));
     return hasValue && current.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
   }
 
-  private boolean isAsExpected(LiveSecret current, Revert.KvSecret secret)
+  private boolean isAsExpected(LiveSecret current, WantedWrite.KvSecret secret)
       throws IOException, InterruptedException {
-    Optional<SecretState> expected = secret.expected();
+    Optional<SecretState> expected = secret.current();
     String name = secret.old().name();
     if (!live.isVersioned()) {
       return live.read(name).map(SecretState::hashOf).equals(expected.flatMap(SecretState::hash));
@@ -92,10 +92,10 @@ record SecretWrites(LiveMount live, StepWriter writer) {
     if (expected.isEmpty()) {
       return !current.hasMetadata();
     }
-    return current.isAsAt(
+    return current.isStillAtVersion(
             expected.get().version(), expected.get().writtenAt(), expected.get().hash().isPresent())
         && current.hasSettings(expected.get().settings())
-        && (!secret.getsOldValue()
+        && (!secret.revertsValue()
             || secret.isFromDestroyedVersion()
             || !current.isDestroyed(secret.old().version()));
   }
@@ -105,18 +105,19 @@ record SecretWrites(LiveMount live, StepWriter writer) {
    * cancels those deletions. The write undeletes the versions, which makes Vault recompute their
    * deletion time from the current settings.
    */
-  static Probe.Reading keep(LiveMount live, Revert.KeptVersions kept)
+  static Probe.ItemState probeUndelete(LiveMount live, WantedWrite.CancelDeletions kept)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
     // Only undelete versions whose deletion time is still the one in the plan. A different time
     // means that someone has deleted the version on purpose since planning.
     List<Long> unchanged =
-        kept.ends().keySet().stream()
+        kept.deletionTimes().keySet().stream()
             .filter(number ->
                 Json.text(Json.objectOrEmpty(versions, number.toString()), "deletion_time")
                     .filter(time ->
-                        !time.isEmpty() && Instant.parse(time).equals(kept.ends().get(number)))
+                        !time.isEmpty()
+                            && Instant.parse(time).equals(kept.deletionTimes().get(number)))
                     .isPresent())
             .toList();
     return unchanged.isEmpty()
@@ -128,13 +129,15 @@ record SecretWrites(LiveMount live, StepWriter writer) {
   /** A filter that selects the newest version of each of the named secrets. */
   private record Newest(Set<String> names) implements KvSecrets.SecretFilter {
     @Override
-    public boolean wants(String name) {
+    public boolean recordAndTestWanted(String name) {
       return names.contains(name);
     }
 
     @Override
     public Optional<Long> version(KvMetadata secret, Instant takenAt) {
-      return wants(secret.name()) ? Optional.of(secret.currentVersion()) : Optional.empty();
+      return recordAndTestWanted(secret.name())
+          ? Optional.of(secret.currentVersion())
+          : Optional.empty();
     }
   }
 }

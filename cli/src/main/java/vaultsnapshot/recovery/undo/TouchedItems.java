@@ -23,12 +23,12 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
@@ -43,7 +43,7 @@ final class TouchedItems {
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
   private final SnapshotMounts older;
-  private final RecordNames olderNames;
+  private final StorageKeyParser olderNames;
 
   /**
    * The IDs of the changed items that have their own storage records, such as roles and policies.
@@ -55,32 +55,32 @@ final class TouchedItems {
   private final Set<String> itemKeys = new HashSet<>();
 
   /** The storage prefixes to scan for those items. */
-  private final Set<String> itemFolders = new HashSet<>();
+  private final Set<String> itemPrefixes = new HashSet<>();
 
   /** The storage keys of the changed records that are only compared, such as {@link #PARTS}. */
   private final Set<String> partKeys = new HashSet<>();
 
   private final Set<String> auditDevicePrefixes = new HashSet<>();
-  private final Set<String> identityFolders = new HashSet<>();
+  private final Set<String> identityPrefixes = new HashSet<>();
   private boolean hasQuotas;
 
   /** What the incident left in each mount that took a deleted mount's path, by UUID. */
-  private final Map<String, MountContents> successors = new HashMap<>();
+  private final Map<String, MountContents> successorMounts = new HashMap<>();
 
-  private final Set<String> policyFolders = new HashSet<>();
+  private final Set<String> policyPrefixes = new HashSet<>();
 
   /**
    * The changed KV secrets, by their engine's storage prefix and then by name. Each value
    * identifies the secret's main storage record, which in KV v2 is its metadata.
    */
-  private final Map<String, Map<String, RecordName>> secrets = new HashMap<>();
+  private final Map<String, Map<String, ParsedStorageKey>> secrets = new HashMap<>();
 
   /**
    * Creates an empty set of items.
    *
    * @param older the snapshot from before the incident
    */
-  TouchedItems(SnapshotMounts older, RecordNames olderNames) {
+  TouchedItems(SnapshotMounts older, StorageKeyParser olderNames) {
     this.older = older;
     this.olderNames = olderNames;
   }
@@ -91,25 +91,25 @@ final class TouchedItems {
    */
   void addQuotas() {
     hasQuotas = true;
-    itemFolders.add("sys/" + Quotas.FOLDER);
+    itemPrefixes.add("sys/" + Quotas.PREFIX);
   }
 
   /**
    * Adds all static roles and OIDC keys. {@code diff} doesn't report that their credentials were
    * replaced, because that looks like a scheduled rotation.
    */
-  void addHiddenCredentials() throws IOException {
-    List<String> folders = new ArrayList<>();
+  void addAutoRotatedItems() throws IOException {
+    List<String> prefixes = new ArrayList<>();
     for (NamespacedMount mount : older.all()) {
-      String folder = older.folderOf(mount);
+      String prefix = older.storagePrefixOf(mount);
       if (StalePasswords.hasStaticRoles(mount.entry())) {
-        folders.add(folder + StalePasswords.STATIC_ROLES);
-      } else if (mount.entry().rootType().equals("identity")) {
-        folders.add(folder + "oidc_tokens/named_keys/");
+        prefixes.add(prefix + StalePasswords.STATIC_ROLES);
+      } else if (mount.entry().typeWithoutNsPrefix().equals("identity")) {
+        prefixes.add(prefix + "oidc_tokens/named_keys/");
       }
     }
-    StoredItem.find(older.snapshot(), olderNames, folders, (_, _) -> true)
-        .forEach((id, item) -> add(item.source(), Set.of(id)));
+    StoredItem.find(older.snapshot(), olderNames, prefixes, (_, _) -> true)
+        .forEach((id, item) -> add(item.parsedKey(), Set.of(id)));
   }
 
   /**
@@ -117,11 +117,11 @@ final class TouchedItems {
    */
   void addPolicies() {
     for (NamespacedMount mount : older.all()) {
-      if (mount.entry().rootType().equals("system")) {
-        policyFolders.add(older.folderOf(mount) + "policy/");
+      if (mount.entry().typeWithoutNsPrefix().equals("system")) {
+        policyPrefixes.add(older.storagePrefixOf(mount) + "policy/");
       }
     }
-    itemFolders.addAll(policyFolders);
+    itemPrefixes.addAll(policyPrefixes);
   }
 
   /**
@@ -129,7 +129,7 @@ final class TouchedItems {
    *
    * @param after the snapshot from after the incident
    */
-  void addSuccessors(SnapshotMounts after) throws IOException {
+  void addSuccessorMounts(SnapshotMounts after) throws IOException {
     Set<FullPath> freed = new HashSet<>();
     for (NamespacedMount old : older.all()) {
       if (after.byUuid(old.uuid()).isEmpty()) {
@@ -138,15 +138,15 @@ final class TouchedItems {
     }
     for (NamespacedMount mount : after.all()) {
       boolean isNew = older.byUuid(mount.uuid()).isEmpty();
-      if (isNew && freed.contains(mount.path()) && MountRoute.hasMovableType(mount)) {
-        successors.put(mount.uuid(), new MountContents(after, mount));
+      if (isNew && freed.contains(mount.path()) && MountWritePlanner.hasMovableType(mount)) {
+        successorMounts.put(mount.uuid(), new MountContents(after, mount));
       }
     }
   }
 
   private List<FullPath> laterChanges(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
-    MountContents afterIncident = successors.get(mount.uuid());
+    MountContents afterIncident = successorMounts.get(mount.uuid());
     if (afterIncident == null) {
       return List.of();
     }
@@ -156,24 +156,26 @@ final class TouchedItems {
             .toList();
   }
 
-  void add(RecordName source, Set<String> ids) {
-    Form form = source.type().form();
+  void add(ParsedStorageKey parsedKey, Set<String> ids) {
+    Form form = parsedKey.type().form();
     if (form == Form.IDENTITIES) {
-      identityFolders.add(source.folder());
+      identityPrefixes.add(parsedKey.mountStoragePrefix());
     } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
       // A secret has one ID: its engine's storage prefix, followed by its name.
-      String name = ids.iterator().next().substring(source.folder().length());
-      secrets.computeIfAbsent(source.folder(), _ -> new HashMap<>()).put(name, source);
-    } else if (olderNames.canGoBack(source) && !PARTS.contains(form)) {
+      String name = ids.iterator().next().substring(parsedKey.mountStoragePrefix().length());
+      secrets
+          .computeIfAbsent(parsedKey.mountStoragePrefix(), _ -> new HashMap<>())
+          .put(name, parsedKey);
+    } else if (olderNames.isRecoverable(parsedKey) && !PARTS.contains(form)) {
       itemIds.addAll(ids);
-      itemKeys.add(source.key());
-      itemFolders.add(prefixToScan(source));
+      itemKeys.add(parsedKey.storageKey());
+      itemPrefixes.add(prefixToScan(parsedKey));
     } else if (form == Form.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
-      auditDevicePrefixes.add(source.key().replaceFirst("audit/.*", "audit"));
+      auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
     } else if (form != Form.MOUNTS) {
-      partKeys.add(source.key());
+      partKeys.add(parsedKey.storageKey());
     }
   }
 
@@ -181,12 +183,12 @@ final class TouchedItems {
    * Returns the mount's storage prefix, or in {@code sys/}, which can hold millions of tokens and
    * leases, a longer one such as {@code sys/policy}.
    */
-  private static String prefixToScan(RecordName source) {
-    if (!source.folder().endsWith("sys/")) {
-      return source.storageFolder();
+  private static String prefixToScan(ParsedStorageKey parsedKey) {
+    if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
+      return parsedKey.storagePrefix();
     }
-    String firstWord = source.name().split("[/_]", 2)[0];
-    return source.storageFolder() + firstWord;
+    String firstWord = parsedKey.relativeKey().split("[/_]", 2)[0];
+    return parsedKey.storagePrefix() + firstWord;
   }
 
   /**
@@ -199,8 +201,8 @@ final class TouchedItems {
       throws IOException, InterruptedException {
     Map<String, SecretState> states = new LinkedHashMap<>();
     for (NamespacedMount mount : mounts.all()) {
-      Map<String, RecordName> inMount = secrets.get(mounts.folderOf(mount));
-      if (inMount != null && !mount.entry().isHalfRemoved()) {
+      Map<String, ParsedStorageKey> inMount = secrets.get(mounts.storagePrefixOf(mount));
+      if (inMount != null && !mount.entry().isTainted()) {
         states.putAll(new SecretReader(mounts, mount, needsValue).read(inMount));
       }
     }
@@ -211,39 +213,40 @@ final class TouchedItems {
   ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
       throws IOException {
     OpenSnapshot snapshot = mounts.snapshot();
-    RecordNames names = new RecordNames(snapshot);
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Map<String, MountState> mounted = new LinkedHashMap<>();
 
     Map<String, IdentityStore> identities = new HashMap<>();
     for (NamespacedMount mount : mounts.all()) {
-      String folder = mounts.folderOf(mount);
+      String prefix = mounts.storagePrefixOf(mount);
       boolean isNewAndEmpty =
           older.byUuid(mount.uuid()).isEmpty()
-              && !mount.entry().isPermanent()
-              && mounts.home(mount).isEmpty(mount.entry());
+              && !mount.entry().existsInEveryNamespace()
+              && mounts.namespaceContaining(mount).isEmpty(mount.entry());
       mounted.put(
-          mount.uuid(), new MountState(mount, folder, isNewAndEmpty, laterChanges(mounts, mount)));
-      if (identityFolders.contains(folder)) {
-        identities.put(folder, IdentityStore.read(snapshot, folder));
+          mount.uuid(), new MountState(mount, prefix, isNewAndEmpty, laterChanges(mounts, mount)));
+      if (identityPrefixes.contains(prefix)) {
+        identities.put(prefix, IdentityStore.read(snapshot, prefix));
       }
     }
     Map<String, FullPath> namespaces = new HashMap<>();
-    Namespace.folders(snapshot)
-        .forEach((path, folder) -> namespaces.put(folder, new FullPath(path)));
+    Namespace.storagePrefixesByPath(snapshot)
+        .forEach((path, prefix) -> namespaces.put(prefix, new FullPath(path)));
     return new ClusterState(
         mounted,
         namespaces,
-        readItems(snapshot, names),
-        readParts(snapshot, names),
+        readItems(snapshot, keyParser),
+        readParts(snapshot, keyParser),
         Map.of(),
         identities,
         quotaPaths);
   }
 
-  private Map<String, StoredItem> readItems(OpenSnapshot snapshot, RecordNames names)
+  private Map<String, StoredItem> readItems(OpenSnapshot snapshot, StorageKeyParser keyParser)
       throws IOException {
-    Map<String, StoredItem> found = StoredItem.find(snapshot, names, itemFolders, this::isTouched);
-    found.values().removeIf(item -> item.main().isEmpty());
+    Map<String, StoredItem> found =
+        StoredItem.find(snapshot, keyParser, itemPrefixes, this::isNeededForMerge);
+    found.values().removeIf(item -> item.mainPart().isEmpty());
     return found;
   }
 
@@ -252,25 +255,25 @@ final class TouchedItems {
    * this includes all items that are stored under their ID, because a recreated one has a new
    * storage key, and all PKI issuers and their private keys, because a CA needs its key.
    */
-  private boolean isTouched(String path, RecordName name) {
-    return itemKeys.contains(name.key())
-        || name.type().form().isStoredById()
-        || CaRecords.isNeeded(name)
-        || (hasQuotas && name.isQuota())
-        || policyFolders.stream().anyMatch(name.key()::startsWith)
-        || itemIds.contains(name.itemId(path.substring(name.path().length())));
+  private boolean isNeededForMerge(String path, ParsedStorageKey parsedKey) {
+    return itemKeys.contains(parsedKey.storageKey())
+        || parsedKey.type().form().isStoredById()
+        || CaRecords.mustBeLoaded(parsedKey)
+        || (hasQuotas && parsedKey.isQuota())
+        || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith)
+        || itemIds.contains(parsedKey.itemId(path.substring(parsedKey.path().length())));
   }
 
-  private Map<String, ItemPart> readParts(OpenSnapshot snapshot, RecordNames names)
+  private Map<String, ItemPart> readParts(OpenSnapshot snapshot, StorageKeyParser keyParser)
       throws IOException {
     Map<String, ItemPart> parts = new HashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
         Stream.concat(partKeys.stream(), auditDevicePrefixes.stream()).toList(),
         (key, content) -> {
-          RecordName name = names.of(key);
-          if (partKeys.contains(key) || name.type().form() == Form.AUDIT_DEVICES) {
-            RecordReader.read(name, content.read(), takenAt)
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          if (partKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
+            RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> parts.put(part.id(), part));
           }
         });

@@ -23,16 +23,16 @@ import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.compare.ReferenceCheck;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
@@ -42,9 +42,9 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.write.LiveRights;
+import vaultsnapshot.recovery.write.LiveOperatorRights;
 import vaultsnapshot.recovery.write.Obstacles;
-import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.OperatorTokenCheck;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 import vaultsnapshot.vault.DataApi;
 
@@ -58,12 +58,12 @@ public final class UndoPlanner {
   private final CurrentCluster cluster;
   private final ThreeStates states;
   private final UndoSelection selection;
-  private final boolean exact;
+  private final boolean writesRolesInPause;
 
   /** Runs the three-way merge for the items that a selection includes. */
   @FunctionalInterface
   public interface Merger {
-    Merge merge(UndoSelection selection) throws IOException, InterruptedException;
+    MergeResult merge(UndoSelection selection) throws IOException, InterruptedException;
   }
 
   /**
@@ -72,20 +72,21 @@ public final class UndoPlanner {
    * @param older the snapshot from before the incident
    * @param cluster the running cluster, with the fresh snapshot from which the current state in
    *     {@code states} was read
-   * @param exact whether to write roles during a pause even if the API could write them
+   * @param writesRolesInPause whether to write roles during a pause even if the API could write
+   *     them
    */
   public UndoPlanner(
       SnapshotMounts older,
       CurrentCluster cluster,
       ThreeStates states,
       UndoSelection selection,
-      boolean exact,
+      boolean writesRolesInPause,
       Merger merger) {
     this.older = older;
     this.cluster = cluster;
     this.states = states;
     this.selection = selection;
-    this.exact = exact;
+    this.writesRolesInPause = writesRolesInPause;
     this.merger = merger;
   }
 
@@ -101,9 +102,9 @@ public final class UndoPlanner {
     // Other writes can depend on a refused write, so merge again without it until none is refused.
     // This ends, because a merge leaves out the refused items.
     while (true) {
-      Merge merge = merger.merge(selection.refusing(refusedById.keySet()));
-      ApiRoute api = new ApiRoute(cluster.mounts(), merge.wanted());
-      List<PlannedWrite> writes = router().route(merge.wanted(), ids, api);
+      MergeResult merge = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
+      ApiWritePlanner api = new ApiWritePlanner(cluster.mounts(), merge.wantedWrites());
+      List<PlannedWrite> writes = router().route(merge.wantedWrites(), ids, api);
       ReferenceCheck.Result references = checkReferences(writes, ids);
       Map<String, Skip> refusals = findRefusals(writes, references);
       if (refusals.isEmpty()) {
@@ -117,26 +118,31 @@ public final class UndoPlanner {
     return new UndoRouter(older, cluster.mounts(), states, selection);
   }
 
-  private static List<Skip> leftOut(Collection<Skip> refused, Merge merge, List<FullPath> added) {
+  private static List<Skip> leftOut(
+      Collection<Skip> refused, MergeResult merge, List<FullPath> added) {
     List<Skip> skipped = new ArrayList<>(refused);
-    merge.leftovers().forEach(leftover -> skipped.add(leftover.asSkip()));
-    added.forEach(path -> skipped.add(new Skip(path, Skip.Category.ADDED, Omission.ADDED.note())));
+    merge.unreverted().forEach(unrevertedChange -> skipped.add(unrevertedChange.asSkip()));
+    added.forEach(
+        path -> skipped.add(new Skip(path, Skip.Category.ADDED, IntendedOmission.ADDED.note())));
     return skipped;
   }
 
   private WritePlan assemble(
-      List<PlannedWrite> routed, ApiRoute api, ReferenceCheck.Result references, List<Skip> leftOut)
+      List<PlannedWrite> routed,
+      ApiWritePlanner api,
+      ReferenceCheck.Result references,
+      List<Skip> leftOut)
       throws IOException, InterruptedException {
-    RoleWrites roles = replacePause(routed);
+    RoleWrites roles = findRoleWritesInsteadOfPause(routed);
     boolean pauses =
-        roles.isEmpty() && routed.stream().anyMatch(write -> !write.inPause().isEmpty());
+        roles.isEmpty() && routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
     List<PlannedWrite> writes =
-        pauses && cluster.takesAccessInPause(older.snapshot())
+        pauses && cluster.canWriteAccessItemsInPause(older.snapshot())
             ? router().withAccessInPause(routed)
             : routed;
     PauseContent pause =
         roles.isEmpty()
-            ? PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList())
+            ? PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList())
             : PauseContent.NOTHING;
 
     List<Skip> skipped = new ArrayList<>(leftOut);
@@ -150,32 +156,33 @@ public final class UndoPlanner {
             steps(writes, pause, roles, api, activeNode),
             pause,
             skipped,
-            Notice.ofWholeMounts(pause.mounts()),
+            PlanNotice.ofWholeMounts(pause.mounts()),
             0,
             () -> activeNode.run().ping())
-        .fittedTo(new LiveRights(DataApi.of(cluster.session(), ""), older));
+        .orderedFor(new LiveOperatorRights(DataApi.of(cluster.session(), ""), older));
   }
 
   /** Returns the API writes that make the pause unnecessary, or {@link RoleWrites#NONE}. */
-  private RoleWrites replacePause(List<PlannedWrite> writes)
+  private RoleWrites findRoleWritesInsteadOfPause(List<PlannedWrite> writes)
       throws IOException, InterruptedException {
-    if (exact) {
+    if (writesRolesInPause) {
       return RoleWrites.NONE;
     }
     Map<FullPath, Difference> others = new HashMap<>();
     writes.stream()
-        .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Revert.KvSecret))
+        .filter(write ->
+            write.pauseContent().isEmpty() && !(write.wanted() instanceof WantedWrite.KvSecret))
         .forEach(write -> others.put(write.path(), write.difference()));
     return RoleWrites.insteadOf(pauseParts(writes), cluster, older, others);
   }
 
   private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
     return writes.stream()
-        .filter(write -> !write.inPause().isEmpty())
+        .filter(write -> !write.pauseContent().isEmpty())
         .collect(
             Collectors.toMap(
                 PlannedWrite::path,
-                PlannedWrite::inPause,
+                PlannedWrite::pauseContent,
                 (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
@@ -183,30 +190,30 @@ public final class UndoPlanner {
       List<PlannedWrite> writes,
       PauseContent pause,
       RoleWrites roles,
-      ApiRoute api,
+      ApiWritePlanner api,
       Task<DataApi> activeNode)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access =
         AccessChanges.of(
             writes.stream().map(PlannedWrite::path).toList(),
             List.of(older, cluster.mounts()),
-            namespace -> PolicyHolders.in(cluster.mounts(), namespace),
+            namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
             pause.secretIdsFrom(older));
     List<WriteStep> steps = new ArrayList<>();
-    List<ListedWrite<Revert>> inPause = new ArrayList<>();
-    List<ListedWrite<Revert>> throughApi = new ArrayList<>();
+    List<ListedWrite<WantedWrite>> inPause = new ArrayList<>();
+    List<ListedWrite<WantedWrite>> throughApi = new ArrayList<>();
     for (PlannedWrite write : writes) {
-      boolean hasRecords = !write.inPause().isEmpty();
+      boolean hasRecords = !write.pauseContent().isEmpty();
       PlannedChange change =
           write
               .difference()
-              .writing(List.of(currentPath(write.wanted())))
+              .withWrittenPaths(List.of(currentPath(write.wanted())))
               .asChange(
                   write.path(),
                   Optional.ofNullable(access.get(write.path())),
                   hasRecords && roles.isEmpty())
-              .noting(movedMount(write.wanted()))
-              .movingAside(write.movedContents());
+              .withNotes(movedMount(write.wanted()))
+              .withMovedContents(write.movedMountHash());
       if (hasRecords && !roles.isEmpty()) {
         steps.addAll(roles.steps(change));
       } else {
@@ -226,25 +233,25 @@ public final class UndoPlanner {
   }
 
   /** The plan lists an item under its old path, although it may have been renamed or moved. */
-  private FullPath currentPath(Revert write) {
+  private FullPath currentPath(WantedWrite write) {
     return switch (write) {
-      case Revert.Move move -> move.expected().path();
-      case Revert.EntityOrGroup identity -> identity.currentPath();
-      case Revert.Item item ->
-          item.expected()
+      case WantedWrite.Move move -> move.current().path();
+      case WantedWrite.EntityOrGroup identity -> identity.currentPath();
+      case WantedWrite.Item item ->
+          item.current()
               .map(now -> new FullPath(now.path()))
               .orElseGet(() -> pathIn(item.mount(), write));
-      case Revert.Settings settings ->
+      case WantedWrite.Settings settings ->
           settings.type().form() == RecordType.Form.TUNING
               ? settings.mount().tuningPath()
               : pathIn(settings.mount(), write);
-      case Revert.KvSecret secret -> pathIn(secret.mount(), write);
-      case Revert.FollowUp followUp -> pathIn(followUp.mount(), write);
-      case Revert.WholeMount _, Revert.Quota _ -> write.item().path();
+      case WantedWrite.KvSecret secret -> pathIn(secret.mount(), write);
+      case WantedWrite.FollowUp followUp -> pathIn(followUp.mount(), write);
+      case WantedWrite.WholeMount _, WantedWrite.Quota _ -> write.item().path();
     };
   }
 
-  private FullPath pathIn(NamespacedMount current, Revert write) {
+  private FullPath pathIn(NamespacedMount current, WantedWrite write) {
     return current.pathOf(write.item().path(), older.byUuid(current.uuid()).orElse(current));
   }
 
@@ -252,18 +259,18 @@ public final class UndoPlanner {
    * Returns a note with the current path of the item's mount, if the mount has moved. The plan
    * lists the item under its old path, but the write goes to the mount's current path.
    */
-  private List<Note> movedMount(Revert write) {
+  private List<Note> movedMount(WantedWrite write) {
     Optional<NamespacedMount> mount =
         switch (write) {
-          case Revert.Settings settings -> Optional.of(settings.mount());
-          case Revert.Item item -> Optional.of(item.mount());
-          case Revert.KvSecret secret -> Optional.of(secret.mount());
+          case WantedWrite.Settings settings -> Optional.of(settings.mount());
+          case WantedWrite.Item item -> Optional.of(item.mount());
+          case WantedWrite.KvSecret secret -> Optional.of(secret.mount());
           default -> Optional.empty();
         };
     return mount
         .filter(now ->
             older.byUuid(now.uuid()).filter(old -> !old.path().equals(now.path())).isPresent())
-        .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.about(now.path())))
+        .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(now.path())))
         .orElse(List.of());
   }
 
@@ -274,15 +281,17 @@ public final class UndoPlanner {
     Set<String> revoking = new HashSet<>();
     for (PlannedWrite write : writes) {
       switch (write.wanted()) {
-        case Revert.EntityOrGroup each -> identities.add(each.asChange(""));
-        case Revert.Item item when item.expected().isPresent() -> replaced.add(write.path().text());
-        case Revert.Move move -> revoking.add(move.expected().uuid());
-        case Revert.WholeMount mount ->
+        case WantedWrite.EntityOrGroup each -> identities.add(each.asChange(""));
+        case WantedWrite.Item item when item.current().isPresent() ->
+            replaced.add(write.path().text());
+        case WantedWrite.Move move -> revoking.add(move.current().uuid());
+        case WantedWrite.WholeMount mount ->
             mount.successor().ifPresent(successor -> revoking.add(successor.uuid()));
         default -> {}
       }
     }
-    OwnToken token = new OwnToken(cluster, identities, method -> revoking.contains(method.uuid()));
+    OperatorTokenCheck token =
+        new OperatorTokenCheck(cluster, identities, method -> revoking.contains(method.uuid()));
     return Obstacles.find(older, cluster, pause, token, replaced::contains);
   }
 
@@ -318,20 +327,20 @@ public final class UndoPlanner {
    */
   private Map<String, Skip> findRefusals(
       List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
-    List<String> locked = Namespace.lockedIn(cluster.snapshot());
+    List<String> locked = Namespace.findLocked(cluster.snapshot());
     Map<String, Skip> refusals = new HashMap<>();
     for (PlannedWrite write : writes) {
       ItemRef item = write.wanted().item();
-      String namespace = FullPath.prefixOf(write.wanted().namespace());
+      String namespace = FullPath.namespacePrefix(write.wanted().namespace());
       Optional<String> lock = locked.stream().filter(namespace::startsWith).findFirst();
       List<Note> reasons =
-          lock.map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.about(new FullPath(path))))
+          lock.map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath(path))))
               .orElse(write.difference().problems());
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
-      if (reasons.isEmpty() && states.mode.revertsRun()) {
-        reasons = findOccupiedMounts(write.inPause());
+      if (reasons.isEmpty() && states.mode.revertsEarlierRun()) {
+        reasons = findOccupiedMounts(write.pauseContent());
       }
       if (!reasons.isEmpty()) {
         refusals.put(item.id(), new Skip(item.path(), Skip.Category.FAILED, reasons));

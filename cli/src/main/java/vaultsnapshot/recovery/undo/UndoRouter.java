@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
-import vaultsnapshot.recovery.write.IdentityRemarks;
 
 /**
  * Decides for each write of an undo whether it goes through the API or is made during a pause. The
@@ -37,65 +37,65 @@ record UndoRouter(
    * Describes each write and chooses the API or a pause for it. The result has the same order as
    * {@code wanted}.
    */
-  List<PlannedWrite> route(List<Revert> wanted, IdIndexes ids, ApiRoute api)
+  List<PlannedWrite> route(List<WantedWrite> wanted, IdIndexes ids, ApiWritePlanner api)
       throws IOException, InterruptedException {
-    MountRoute mounts = new MountRoute(older, fresh, selection, ids);
-    ItemRoute items = new ItemRoute(fresh, states);
+    MountWritePlanner mounts = new MountWritePlanner(older, fresh, selection, ids);
+    ItemWritePlanner items = new ItemWritePlanner(fresh, states);
     IdentityRecords records = new IdentityRecords(older, fresh, wanted, false);
-    IdentityRemarks remarks =
-        new IdentityRemarks(
-            states, new RecordNames(older.snapshot()), new RecordNames(fresh.snapshot()));
+    IdentityDifferences remarks =
+        new IdentityDifferences(
+            states, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
 
     Map<String, IdentityStore> afterwards = identitiesAfter(wanted);
 
     List<PlannedWrite> writes = new ArrayList<>();
-    for (Revert write : wanted) {
+    for (WantedWrite write : wanted) {
       writes.add(
           switch (write) {
-            case Revert.WholeMount mount -> mounts.plan(mount);
-            case Revert.Move move -> mounts.plan(move);
-            case Revert.Item item -> items.plan(item, false);
-            case Revert.EntityOrGroup identity -> plan(identity, records, remarks, afterwards);
-            case Revert.KvSecret secret -> api.plan(secret);
-            case Revert.Settings settings -> ApiRoute.plan(settings);
-            case Revert.Quota quota -> ApiRoute.plan(quota);
-            case Revert.FollowUp followUp -> ApiRoute.plan(followUp);
+            case WantedWrite.WholeMount mount -> mounts.plan(mount);
+            case WantedWrite.Move move -> mounts.plan(move);
+            case WantedWrite.Item item -> items.plan(item, false);
+            case WantedWrite.EntityOrGroup identity -> plan(identity, records, remarks, afterwards);
+            case WantedWrite.KvSecret secret -> api.plan(secret);
+            case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
+            case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
+            case WantedWrite.FollowUp followUp -> ApiWritePlanner.plan(followUp);
           });
     }
     return writes;
   }
 
   /** Returns the entities and groups after these writes, by their mount's storage prefix. */
-  private Map<String, IdentityStore> identitiesAfter(List<Revert> wanted) {
+  private Map<String, IdentityStore> identitiesAfter(List<WantedWrite> wanted) {
     Map<String, List<IdentityChange>> changes = new HashMap<>();
-    for (Revert write : wanted) {
-      if (write instanceof Revert.EntityOrGroup identity) {
+    for (WantedWrite write : wanted) {
+      if (write instanceof WantedWrite.EntityOrGroup identity) {
         changes
-            .computeIfAbsent(identity.mount().folder(), _ -> new ArrayList<>())
+            .computeIfAbsent(identity.mount().storagePrefix(), _ -> new ArrayList<>())
             .add(identity.asChange(""));
       }
     }
     Map<String, IdentityStore> stores = new HashMap<>();
-    changes.forEach((folder, all) -> stores.put(folder, states.now.identitiesIn(folder).with(all)));
+    changes.forEach((prefix, all) -> stores.put(prefix, states.now.identitiesIn(prefix).with(all)));
     return stores;
   }
 
   private PlannedWrite plan(
-      Revert.EntityOrGroup write,
+      WantedWrite.EntityOrGroup write,
       IdentityRecords records,
-      IdentityRemarks remarks,
+      IdentityDifferences remarks,
       Map<String, IdentityStore> afterwards) {
-    IdentityStore store = Objects.requireNonNull(afterwards.get(write.mount().folder()));
+    IdentityStore store = Objects.requireNonNull(afterwards.get(write.mount().storagePrefix()));
     Difference difference =
         remarks
             .of(write)
-            .replacing(remarks.ofReplacement(write, store))
-            .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
-            .plus(
+            .withDiffFromReplacedItem(remarks.ofReplacement(write, store))
+            .withRemarks(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
+            .withRemarks(
                 Difference.State.MISSING,
-                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
-            .plus(Difference.State.DIFFERENT, regainedSubgroups(write, store))
-            .writing(writtenPaths(write));
+                write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
+            .withRemarks(Difference.State.DIFFERENT, regainedSubgroups(write, store))
+            .withWrittenPaths(writtenPaths(write));
     return new PlannedWrite(
         write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
   }
@@ -104,9 +104,9 @@ record UndoRouter(
    * Returns a note with the subgroups that a group regains, if any. Vault stores these memberships
    * in the subgroups, so the group's fields don't show them.
    */
-  private List<Note> regainedSubgroups(Revert.EntityOrGroup write, IdentityStore afterwards) {
-    IdentityStore now = states.now.identitiesIn(write.mount().folder());
-    return SideEffect.REGAINS_SUBGROUPS.ifAny(
+  private List<Note> regainedSubgroups(WantedWrite.EntityOrGroup write, IdentityStore afterwards) {
+    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
+    return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
             .flatMap(group -> afterwards.groupsGainedSince(now, group).stream())
             .map(Identity::name)
@@ -119,11 +119,11 @@ record UndoRouter(
    * Vault leaves a deleted group's ID in its subgroups, so they need no write, but an {@code undo}
    * of this run must still select them.
    */
-  private List<FullPath> writtenPaths(Revert.EntityOrGroup write) {
-    IdentityStore now = states.now.identitiesIn(write.mount().folder());
+  private List<FullPath> writtenPaths(WantedWrite.EntityOrGroup write) {
+    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
     Stream<FullPath> subgroups =
-        write.wanted().filter(group -> !group.isEntity() && write.expected().isEmpty()).stream()
-            .flatMap(group -> now.groupsNaming(group).stream())
+        write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
+            .flatMap(group -> now.groupsReferencing(group).stream())
             .map(subgroup -> write.mount().path().resolve(subgroup.path()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
@@ -134,13 +134,13 @@ record UndoRouter(
    * access changes atomically.
    */
   List<PlannedWrite> withAccessInPause(List<PlannedWrite> writes) throws IOException {
-    ItemRoute items = new ItemRoute(fresh, states);
+    ItemWritePlanner items = new ItemWritePlanner(fresh, states);
     IdentityRecords records =
         new IdentityRecords(
             older,
             fresh,
             writes.stream()
-                .filter(write -> write.inPause().isEmpty())
+                .filter(write -> write.pauseContent().isEmpty())
                 .map(PlannedWrite::wanted)
                 .toList(),
             true);
@@ -148,8 +148,9 @@ record UndoRouter(
     for (PlannedWrite write : writes) {
       moved.add(
           switch (write.wanted()) {
-            case Revert.Item item when write.inPause().isEmpty() -> items.plan(item, true);
-            case Revert.EntityOrGroup identity when write.inPause().isEmpty() ->
+            case WantedWrite.Item item when write.pauseContent().isEmpty() ->
+                items.plan(item, true);
+            case WantedWrite.EntityOrGroup identity when write.pauseContent().isEmpty() ->
                 new PlannedWrite(
                     identity, write.difference(), records.inPause(identity), write.references());
             default -> write;

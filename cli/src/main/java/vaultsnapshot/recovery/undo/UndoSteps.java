@@ -17,31 +17,31 @@ import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.KvVersionLimits;
 import vaultsnapshot.recovery.write.api.LiveMount;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
-import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
 import vaultsnapshot.vault.DataApi;
 
 /**
  * Builds the steps for the writes of an undo that go through the API. Most data writes aren't read
- * back here, because {@code Verdict} verifies all results afterwards.
+ * back here, because {@code UndoVerdict} verifies all results afterwards.
  */
 public final class UndoSteps {
-  private final List<ListedWrite<Revert>> writes;
+  private final List<ListedWrite<WantedWrite>> writes;
   private final SnapshotMounts older;
   private final ClusterState now;
   private final Task<DataApi> api;
-  private final Task<OwnAccess> own;
+  private final Task<OperatorAccess> operator;
   private final ItemProbes probes;
   private final List<WriteStep> steps = new ArrayList<>();
 
@@ -58,7 +58,7 @@ public final class UndoSteps {
    *     stale data
    */
   public UndoSteps(
-      List<ListedWrite<Revert>> writes,
+      List<ListedWrite<WantedWrite>> writes,
       SnapshotMounts older,
       ClusterState now,
       CurrentCluster cluster,
@@ -67,8 +67,8 @@ public final class UndoSteps {
     this.older = older;
     this.now = now;
     this.api = api;
-    this.own = Task.once(() -> OwnAccess.read(DataApi.of(cluster.session(), "")));
-    this.probes = new ItemProbes(api, older, cluster.target().openBao());
+    this.operator = Task.memoize(() -> OperatorAccess.read(DataApi.of(cluster.session(), "")));
+    this.probes = new ItemProbes(api, older, cluster.target().isOpenBao());
   }
 
   /**
@@ -81,35 +81,35 @@ public final class UndoSteps {
       throws IOException, InterruptedException {
     // Write settings before secrets, because a KV engine's max_versions and delete_version_after
     // apply to each new version.
-    all(Revert.Settings.class).forEach(this::addSettings);
-    grouped(Revert.KvSecret.class, secret -> secret.mount().uuid())
+    all(WantedWrite.Settings.class).forEach(this::addSettings);
+    grouped(WantedWrite.KvSecret.class, secret -> secret.mount().uuid())
         .forEach(
             (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
-    all(Revert.KeptVersions.class).forEach(this::addKeptVersions);
-    all(Revert.Quota.class)
+    all(WantedWrite.CancelDeletions.class).forEach(this::addKeptVersions);
+    all(WantedWrite.Quota.class)
         .forEach(quota -> add(Phase.SYSTEM, quota, () -> probes.read(quota.wanted())));
-    for (ListedWrite<Revert.Item> item : all(Revert.Item.class)) {
+    for (ListedWrite<WantedWrite.Item> item : all(WantedWrite.Item.class)) {
       addItem(item);
     }
-    all(Revert.Repair.class)
+    all(WantedWrite.Repair.class)
         .forEach(repair -> steps.add(Repairs.step(repair.wanted(), repair.change(), api)));
-    for (List<ListedWrite<Revert.EntityOrGroup>> identities :
-        grouped(Revert.EntityOrGroup.class, Revert::namespace).values()) {
+    for (List<ListedWrite<WantedWrite.EntityOrGroup>> identities :
+        grouped(WantedWrite.EntityOrGroup.class, WantedWrite::namespace).values()) {
       addIdentities(identities);
     }
     return steps;
   }
 
-  private void addSettings(ListedWrite<Revert.Settings> settings) {
+  private void addSettings(ListedWrite<WantedWrite.Settings> settings) {
     add(Phase.DATA, settings, () -> probes.read(settings.wanted()));
-    if (SecretLimits.areAmong(settings.change().fields())) {
+    if (KvVersionLimits.includesLimitField(settings.change().fields())) {
       changedLimits.put(settings.wanted().mount().uuid(), settings.change().path());
     }
   }
 
-  private void addSecrets(List<ListedWrite<Revert.KvSecret>> secrets, JsonObject settings) {
+  private void addSecrets(List<ListedWrite<WantedWrite.KvSecret>> secrets, JsonObject settings) {
     NamespacedMount mount = secrets.getFirst().wanted().mount();
-    List<Revert.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
+    List<WantedWrite.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
     steps.add(
         new WriteStep(
                 Phase.DATA,
@@ -118,7 +118,7 @@ public final class UndoSteps {
                 writer -> {
                   if (!isBlockedByLimits(writer, mount)) {
                     LiveMount live = probes.liveMount(mount);
-                    SecretLimits.requireAsPlanned(live, settings);
+                    KvVersionLimits.requireAsPlanned(live, settings);
                     new SecretWrites(live, writer)
                         .run(
                             older,
@@ -127,7 +127,7 @@ public final class UndoSteps {
                                 .toList());
                   }
                 })
-            .separating(
+            .withSeparablePaths(
                 wanted.stream().map(each -> each.item().path()).collect(Collectors.toSet())));
   }
 
@@ -136,8 +136,8 @@ public final class UndoSteps {
    * The undelete is skipped if reverting {@code delete_version_after} failed, because it would then
    * only schedule a new deletion, which no later run would recognize as caused by the incident.
    */
-  private void addKeptVersions(ListedWrite<Revert.KeptVersions> listed) {
-    Revert.KeptVersions kept = listed.wanted();
+  private void addKeptVersions(ListedWrite<WantedWrite.CancelDeletions> listed) {
+    WantedWrite.CancelDeletions kept = listed.wanted();
     steps.add(
         new WriteStep(
                 Phase.DATA,
@@ -145,66 +145,70 @@ public final class UndoSteps {
                 List.of(listed.change()),
                 writer -> {
                   if (isBlockedByLimits(writer, kept.mount())
-                      || writer.isBlockedBy(kept.item().path())) {
-                    writer.withdrawRemedy(kept.item().path());
+                      || writer.failRestIfBlockedBy(kept.item().path())) {
+                    writer.clearAdvice(kept.item().path());
                   } else {
                     writer.attempt(
-                        Probe.trusting(
-                            () -> SecretWrites.keep(probes.liveMount(kept.mount()), kept)));
+                        Probe.withoutReadBack(() ->
+                            SecretWrites.probeUndelete(probes.liveMount(kept.mount()), kept)));
                   }
                 })
-            .separating(Set.of(listed.change().path())));
+            .withSeparablePaths(Set.of(listed.change().path())));
     // Register the instructions for a manual undelete before any write, because the run can be
     // interrupted at any time. Once delete_version_after is reverted, a second undo whose period
     // extends to the present no longer finds these versions.
     Note remedy =
-        Problem.UNDELETE_MANUALLY.about(
+        ItemProblem.UNDELETE_MANUALLY.noteAbout(
             kept.mount().path().resolve("undelete/" + kept.secret()),
-            kept.ends().keySet().toArray());
+            kept.deletionTimes().keySet().toArray());
     steps.add(
         new WriteStep(
             Phase.CHECK,
             kept.namespace(),
             List.of(listed.change()),
             writer -> {
-              writer.ifUnfinished(kept.item().path(), remedy);
+              writer.setAdviceIfUnfinished(kept.item().path(), remedy);
               writer.attempt(() -> Probe.DONE);
             }));
   }
 
   private boolean isBlockedByLimits(StepWriter writer, NamespacedMount mount) {
     FullPath config = changedLimits.get(mount.uuid());
-    return config != null && writer.isBlockedBy(config);
+    return config != null && writer.failRestIfBlockedBy(config);
   }
 
-  private void addItem(ListedWrite<Revert.Item> item) throws IOException, InterruptedException {
+  private void addItem(ListedWrite<WantedWrite.Item> item)
+      throws IOException, InterruptedException {
     String namespace = item.wanted().namespace();
     Probe probe = () -> probes.read(item.wanted());
     if (Policies.isPolicy(namespace, item.change().path())) {
-      steps.addAll(Policies.steps(namespace, item.change(), probe, own.run()));
+      steps.addAll(Policies.steps(namespace, item.change(), probe, operator.run()));
     } else {
-      add(item.wanted().mount().entry().isPermanent() ? Phase.SYSTEM : Phase.DATA, item, probe);
+      add(
+          item.wanted().mount().entry().existsInEveryNamespace() ? Phase.SYSTEM : Phase.DATA,
+          item,
+          probe);
     }
   }
 
-  private void addIdentities(List<ListedWrite<Revert.EntityOrGroup>> identities)
+  private void addIdentities(List<ListedWrite<WantedWrite.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
     Set<FullPath> items =
-        all(Revert.Item.class).stream()
+        all(WantedWrite.Item.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
     MountState mount = identities.getFirst().wanted().mount();
     steps.addAll(
         new IdentitySteps(
                 mount.mount(),
-                now.identitiesIn(mount.folder()),
+                now.identitiesIn(mount.storagePrefix()),
                 identities.stream().map(ListedWrite::wanted).toList(),
                 identities.stream()
                     .collect(
                         Collectors.toMap(
                             each -> each.wanted().item().id(), each -> List.of(each.change()))),
                 items::contains,
-                own.run(),
+                operator.run(),
                 api)
             .build());
   }
@@ -212,17 +216,20 @@ public final class UndoSteps {
   private void add(Phase phase, ListedWrite<?> write, Probe probe) {
     steps.add(
         WriteStep.of(
-            phase, write.wanted().namespace(), List.of(write.change()), Probe.trusting(probe)));
+            phase,
+            write.wanted().namespace(),
+            List.of(write.change()),
+            Probe.withoutReadBack(probe)));
   }
 
-  private <T extends Revert> List<ListedWrite<T>> all(Class<T> kind) {
+  private <T extends WantedWrite> List<ListedWrite<T>> all(Class<T> kind) {
     return writes.stream()
         .filter(write -> kind.isInstance(write.wanted()))
         .map(write -> new ListedWrite<>(kind.cast(write.wanted()), write.change()))
         .toList();
   }
 
-  private <T extends Revert> Map<String, List<ListedWrite<T>>> grouped(
+  private <T extends WantedWrite> Map<String, List<ListedWrite<T>>> grouped(
       Class<T> kind, Function<T, String> key) {
     return all(kind).stream().collect(Collectors.groupingBy(write -> key.apply(write.wanted())));
   }

@@ -1,6 +1,6 @@
 /**
  * Reverts the changes made during an incident, and keeps the work done since. Start reading at
- * {@code UndoRun}.
+ * {@code PlannedUndo}.
  *
  * <ol>
  *   <li>{@code Incident} reads what has changed between two snapshots, and the same items from a
@@ -9,7 +9,7 @@
  *   <li>{@code UndoRouter} chooses the API or the pause for each write. {@code UndoPlanner} refuses
  *       what can't work. {@code UndoSteps} turns the API's writes into steps.
  *   <li>After the user has agreed, {@code recovery.apply} runs the steps.
- *   <li>The {@code Verdict} is the same merge with another fresh snapshot.
+ *   <li>The {@code UndoVerdict} is the same merge with another fresh snapshot.
  * </ol>
  */
 @NullMarked

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.compare.Ids;
 import vaultsnapshot.recovery.compare.ReferenceChange;
-import vaultsnapshot.recovery.merge.Revert;
-import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Alias;
@@ -47,31 +47,31 @@ public final class IdentityRecords {
    *     pauses for other items anyway
    */
   public IdentityRecords(
-      SnapshotMounts older, SnapshotMounts fresh, List<Revert> all, boolean pausesAnyway)
+      SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> all, boolean pausesAnyway)
       throws IOException {
     this.older = older;
 
     Set<String> totpKeys = new HashSet<>();
-    for (Revert write : all) {
-      if (write instanceof Revert.EntityOrGroup identity
+    for (WantedWrite write : all) {
+      if (write instanceof WantedWrite.EntityOrGroup identity
           && (pausesAnyway || needsPause(identity))) {
-        paused.add(identity.mount().folder());
+        paused.add(identity.mount().storagePrefix());
         totpKeys.addAll(totpKeysOf(identity));
       }
     }
-    this.oldTotpKeys = older.snapshot().getAll(totpKeys);
-    this.currentTotpKeys = fresh.snapshot().getAll(totpKeys);
+    this.oldTotpKeys = older.snapshot().readAll(totpKeys);
+    this.currentTotpKeys = fresh.snapshot().readAll(totpKeys);
   }
 
   /**
    * Returns whether a write needs a pause. The API can't recreate an entity, group or alias with
    * its original ID, or restore MFA secrets. Removing an entity or group needs a pause too.
    */
-  public static boolean needsPause(Revert.EntityOrGroup write) {
-    if (write.expected().isEmpty() || write.wanted().isEmpty() || write.oldMfaSecrets()) {
+  public static boolean needsPause(WantedWrite.EntityOrGroup write) {
+    if (write.current().isEmpty() || write.wanted().isEmpty() || write.revertsMfaSecrets()) {
       return true;
     }
-    List<Alias> current = write.expected().get().aliases();
+    List<Alias> current = write.current().get().aliases();
     return !write.wanted().get().aliases().stream()
         .allMatch(alias -> current.stream().anyMatch(alias::isSame));
   }
@@ -80,12 +80,12 @@ public final class IdentityRecords {
    * Returns what the pause must write for this entity or group, or empty content if it is written
    * through the API.
    */
-  public PauseContent inPause(Revert.EntityOrGroup write) {
-    if (!paused.contains(write.mount().folder())) {
+  public PauseContent inPause(WantedWrite.EntityOrGroup write) {
+    if (!paused.contains(write.mount().storagePrefix())) {
       return PauseContent.NOTHING;
     }
     String path = write.item().path().text();
-    String system = older.system(write.namespace()).uuid();
+    String system = older.systemMount(write.namespace()).uuid();
     List<RecordChange> keys =
         totpKeysOf(write).stream()
             .filter(oldTotpKeys::containsKey)
@@ -99,7 +99,7 @@ public final class IdentityRecords {
             .toList();
 
     return PauseContent.of(
-        new MergedItem(
+        new PauseItem(
             path,
             write.mount().mount(),
             "",
@@ -110,14 +110,14 @@ public final class IdentityRecords {
         List.of());
   }
 
-  private List<String> totpKeysOf(Revert.EntityOrGroup write) {
-    if (!write.oldMfaSecrets()) {
+  private List<String> totpKeysOf(WantedWrite.EntityOrGroup write) {
+    if (!write.revertsMfaSecrets()) {
       return List.of();
     }
-    String folder = older.folderOf(older.system(write.namespace()));
+    String prefix = older.storagePrefixOf(older.systemMount(write.namespace()));
     return write.wanted().stream()
         .flatMap(entity -> entity.mfaMethods().stream())
-        .map(method -> "%smfa/totpkeys/%s/%s".formatted(folder, method, write.item().id()))
+        .map(method -> "%smfa/totpkeys/%s/%s".formatted(prefix, method, write.item().id()))
         .toList();
   }
 
@@ -125,17 +125,17 @@ public final class IdentityRecords {
    * Returns the entity and group IDs, and the references to IDs, that these writes together add and
    * remove.
    */
-  public static ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
-    List<Identity> now = writes.stream().flatMap(write -> write.expected().stream()).toList();
+  public static ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {
+    List<Identity> now = writes.stream().flatMap(write -> write.current().stream()).toList();
     List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();
     return ReferenceChange.between(namedBy(now), namedBy(afterwards))
-        .withOwnIds(idsOf(now), idsOf(afterwards))
-        .replacing(idsOf(now));
+        .withItemIds(idsOf(now), idsOf(afterwards))
+        .withReplacedItems(idsOf(now));
   }
 
   private static Set<String> namedBy(List<Identity> identities) {
     return identities.stream()
-        .flatMap(each -> Ids.in(each.asItem()).stream())
+        .flatMap(each -> Ids.referencedBy(each.toDetachedPart()).stream())
         .collect(Collectors.toSet());
   }
 

@@ -32,8 +32,8 @@ record IdentityReplacement(IdentityStore now, IdentityStore afterwards) {
     List<FieldDiff> fields = new ArrayList<>();
     for (FieldChange field : original.compareWithLater(current).fields()) {
       if (field.name().equals("aliases")) {
-        FieldChange named = field.naming(showAlias);
-        fields.add(new FieldDiff.Members(field.name(), named.removed(), named.added()));
+        FieldChange named = field.withIdsAsNames(showAlias);
+        fields.add(new FieldDiff.Elements(field.name(), named.removed(), named.added()));
       } else if (!ID_FIELDS.contains(field.name())) {
         fields.add(FieldDiffs.of(field));
       }
@@ -44,8 +44,8 @@ record IdentityReplacement(IdentityStore now, IdentityStore afterwards) {
     addLinks(
         fields,
         original.isEntity() ? "groups" : "subgroups",
-        idsOf(now.groupsNaming(current)),
-        idsOf(afterwards.groupsNaming(original)));
+        idsOf(now.groupsReferencing(current)),
+        idsOf(afterwards.groupsReferencing(original)));
     return fields;
   }
 
@@ -61,7 +61,7 @@ record IdentityReplacement(IdentityStore now, IdentityStore afterwards) {
     List<String> removed = namesIn(now, lost);
     List<String> added = namesIn(afterwards, gained);
     if (!removed.isEmpty() || !added.isEmpty()) {
-      fields.add(new FieldDiff.Members(name, removed, added));
+      fields.add(new FieldDiff.Elements(name, removed, added));
     }
   }
 

@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 
@@ -29,36 +29,38 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
  * the user didn't select.
  *
  * @param keys the storage keys of all the item's records
- * @param isMountsOwn whether the item belongs to the mount as a whole, like its configuration or
- *     its CA, so that the other items need it
+ * @param belongsToWholeMount whether the item belongs to the mount as a whole, like its
+ *     configuration or its CA, so that the other items need it
  */
-public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
+public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMount) {
   /**
    * Lists the items that can be omitted when a mount is recovered. Salts and certificate
    * revocations aren't listed, because they are always recovered.
    */
   public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
-    RecordNames names = new RecordNames(snapshot.snapshot());
-    Optional<KvMount> kv = KvMount.of(mount.entry(), snapshot.home(mount));
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
+    Optional<KvMount> kv = KvMount.of(mount.entry(), snapshot.namespaceContaining(mount));
     if (kv.isPresent()) {
-      return secretsOf(snapshot.snapshot(), names, kv.get());
+      return secretsOf(snapshot.snapshot(), keyParser, kv.get());
     }
     return StoredItem.find(
             snapshot.snapshot(),
-            names,
-            List.of(snapshot.folderOf(mount)),
-            (_, name) -> names.canGoBack(name) && !name.type().isOnlyByName())
+            keyParser,
+            List.of(snapshot.storagePrefixOf(mount)),
+            (_, parsedKey) ->
+                keyParser.isRecoverable(parsedKey)
+                    && !parsedKey.type().isRecoveredOnlyByExactPath())
         .values()
         .stream()
-        .filter(item -> item.main().isPresent())
+        .filter(item -> item.mainPart().isPresent())
         .map(item ->
             new MountItem(
                 ItemRef.of(item.id(), new FullPath(item.path())),
                 Set.copyOf(item.records().keySet()),
                 item.isSettings()
-                    || item.source().name().startsWith("config")
-                    || item.source().type().form() == RecordType.Form.UNKNOWN))
+                    || item.parsedKey().relativeKey().startsWith("config")
+                    || item.parsedKey().type().form() == RecordType.Form.UNKNOWN))
         .toList();
   }
 
@@ -75,26 +77,27 @@ public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
     if (mount.entry().isAuthMethod()) {
       Set<MountItem> excluded = Set.copyOf(leftOut);
       notes.addAll(
-          SideEffect.WITH_ITEMS.ifAny(
+          SideEffect.WITH_ITEMS.noteIfAny(
               allOf(snapshot, mount).stream()
-                  .filter(each -> !each.isMountsOwn() && !excluded.contains(each))
+                  .filter(each -> !each.belongsToWholeMount() && !excluded.contains(each))
                   .map(each -> each.item().path().text().substring(mount.pathText().length()))
                   .toList()));
     }
     return Difference.of(Difference.State.MISSING, notes);
   }
 
-  private static List<MountItem> secretsOf(OpenSnapshot snapshot, RecordNames names, KvMount mount)
-      throws IOException {
-    String saltKey = mount.storage() + "salt";
+  private static List<MountItem> secretsOf(
+      OpenSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
+    String saltKey = mount.dataStoragePrefix() + "salt";
     String salt =
-        new String(snapshot.getAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
+        new String(snapshot.readAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
     Instant takenAt = snapshot.takenAt();
     List<MountItem> secrets = new ArrayList<>();
     snapshot.scan(
-        List.of(mount.namePrefix(), mount.storage() + "config"),
+        List.of(mount.listingStoragePrefix(), mount.dataStoragePrefix() + "config"),
         (key, content) -> {
-          ItemPart part = RecordReader.read(names.of(key), content.read(), takenAt).getFirst();
+          ItemPart part =
+              RecordReader.read(keyParser.parse(key), content.read(), takenAt).getFirst();
           Set<String> keys = new HashSet<>(List.of(key));
           if (part.type().form() == RecordType.Form.KV_METADATA) {
             keys.addAll(part.versionKeys(salt));

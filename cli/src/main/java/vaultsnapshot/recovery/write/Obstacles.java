@@ -13,19 +13,19 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.LibraryAccounts;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.RestoredMount;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 
 /**
  * Finds the problems that would keep a {@code recover} or {@code undo} run from finishing. If there
@@ -46,7 +46,7 @@ public final class Obstacles {
       SnapshotMounts older,
       CurrentCluster cluster,
       PauseContent pause,
-      OwnToken token,
+      OperatorTokenCheck token,
       Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     List<Skip> obstacles = new ArrayList<>();
@@ -63,9 +63,9 @@ public final class Obstacles {
     new LibraryAccounts(pause, cluster.mounts())
         .conflicts()
         .forEach((library, other) ->
-            add.accept(new FullPath(library), Problem.LIBRARY_ACCOUNT_TAKEN.about(other)));
+            add.accept(new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, pause, token, isReplaced))
-        .forEach(reason -> add.accept(WritePlan.OWN_TOKEN, reason));
+        .forEach(reason -> add.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
     return obstacles;
   }
 
@@ -76,7 +76,7 @@ public final class Obstacles {
     List<Note> reasons = new ArrayList<>();
     MountConflicts.find(current, mount, pause.movedAside().keySet())
         .obstacles()
-        .forEach(error -> reasons.add(Problem.ERROR.note(error)));
+        .forEach(error -> reasons.add(ItemProblem.ERROR.note(error)));
     if (reasons.isEmpty() || !mount.entry().isAuthMethod()) {
       return reasons;
     }
@@ -90,7 +90,7 @@ public final class Obstacles {
       // A long list is shortened, so start with the logins that the recovered mount won't have.
       Set<FullPath> returning = Set.copyOf(loginsOf(older, mount));
       displaced.sort(Comparator.comparing(returning::contains));
-      reasons.addFirst(Problem.DISPLACES_LOGINS.about(displaced));
+      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displaced));
     }
     return reasons;
   }
@@ -98,7 +98,7 @@ public final class Obstacles {
   private static List<FullPath> loginsOf(SnapshotMounts snapshot, NamespacedMount method)
       throws IOException {
     return MountItem.allOf(snapshot, method).stream()
-        .filter(each -> !each.isMountsOwn())
+        .filter(each -> !each.belongsToWholeMount())
         .map(each -> each.item().path())
         .sorted()
         .toList();
@@ -108,21 +108,26 @@ public final class Obstacles {
    * Returns a blocking problem if one of these API writes would disable the entity of the
    * operator's own token. Unlike {@code find}, this needs no fresh snapshot of the cluster.
    */
-  public static List<Skip> among(List<Revert.EntityOrGroup> writes, OwnAccess own) {
-    return OwnToken.findDisabling(own, writes).stream()
-        .map(reason -> new Skip(WritePlan.OWN_TOKEN, Skip.Category.BLOCKER, reason))
+  public static List<Skip> findOperatorEntityDisabled(
+      List<WantedWrite.EntityOrGroup> writes, OperatorAccess operator) {
+    return OperatorTokenCheck.findDisabling(operator, writes).stream()
+        .map(reason -> new Skip(WritePlan.OPERATOR_TOKEN_PATH, Skip.Category.BLOCKER, reason))
         .toList();
   }
 
   private static List<Note> findDanger(
-      CurrentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
+      CurrentCluster cluster,
+      PauseContent pause,
+      OperatorTokenCheck token,
+      Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
       new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
-          .run(() -> ClientPause.checkToken(cluster.session(), cluster.limits()));
+          .run(() -> ClientPause.requireCapableToken(cluster.session(), cluster.rateLimits()));
     } catch (ExplainedException unfit) {
-      return List.of(Problem.ERROR.note(Failures.message(unfit)));
+      return List.of(ItemProblem.ERROR.note(Failures.message(unfit)));
     }
-    return token.findDanger(policy -> isReplaced.test(policy.pathIn("").text()), pause.policies());
+    return token.findPauseRisks(
+        policy -> isReplaced.test(policy.pathIn("").text()), pause.policies());
   }
 }

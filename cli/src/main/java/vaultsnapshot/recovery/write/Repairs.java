@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.LibraryCheckIn;
 import vaultsnapshot.recovery.pause.RestoredMount;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -28,9 +28,9 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.LiveMount;
@@ -50,7 +50,7 @@ public final class Repairs {
   private final LiveMounts live;
   private final Optional<SnapshotMounts> fresh;
   private final BiPredicate<NamespacedMount, ItemRef> isChosen;
-  private final Predicate<StoredItem> wasLost;
+  private final Predicate<StoredItem> hasOutdatedPassword;
 
   /**
    * Creates a search for the repairs that items from the snapshot {@code older} need.
@@ -58,21 +58,21 @@ public final class Repairs {
    * @param fresh a fresh snapshot of the running cluster, if the run took one. Every run that can
    *     recover static roles or LDAP libraries does
    * @param isChosen tests whether the user's selection includes an item of the snapshot
-   * @param wasLost tests whether a static role's password in the snapshot is known to be outdated.
-   *     Such a role is rotated even if its record lacks the marker that a pause adds to recovered
-   *     static roles
+   * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to
+   *     be outdated. Such a role is rotated even if its record lacks the marker that a pause adds
+   *     to recovered static roles
    */
   public Repairs(
       SnapshotMounts older,
       LiveMounts live,
       Optional<SnapshotMounts> fresh,
       BiPredicate<NamespacedMount, ItemRef> isChosen,
-      Predicate<StoredItem> wasLost) {
+      Predicate<StoredItem> hasOutdatedPassword) {
     this.older = older;
     this.live = live;
     this.fresh = fresh;
     this.isChosen = isChosen;
-    this.wasLost = wasLost;
+    this.hasOutdatedPassword = hasOutdatedPassword;
   }
 
   /**
@@ -80,56 +80,59 @@ public final class Repairs {
    *
    * @param mounts the mounts to search, as they are in the snapshot being recovered from
    */
-  public List<Revert.Repair> find(Collection<NamespacedMount> mounts)
+  public List<WantedWrite.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
-    RecordNames names = new RecordNames(older.snapshot());
-    List<Revert.Repair> repairs = new ArrayList<>();
+    StorageKeyParser keyParser = new StorageKeyParser(older.snapshot());
+    List<WantedWrite.Repair> repairs = new ArrayList<>();
     for (NamespacedMount old : mounts) {
       if (old.entry().type().equals("pki")) {
-        repairs.addAll(findMissingCrls(old, readChosen(names, old, ISSUERS)));
+        repairs.addAll(findMissingCrls(old, readChosen(keyParser, old, ISSUERS)));
       }
       Optional<NamespacedMount> current =
           fresh.flatMap(cluster ->
               cluster
                   .byUuid(old.uuid())
-                  .filter(now -> cluster.folderOf(now).equals(older.folderOf(old))));
+                  .filter(now -> cluster.storagePrefixOf(now).equals(older.storagePrefixOf(old))));
       if (current.isPresent() && StalePasswords.hasStaticRoles(old.entry())) {
-        repairs.addAll(findStalePasswords(names, old, current.get()));
+        repairs.addAll(findStalePasswords(keyParser, old, current.get()));
       }
       if (current.isPresent() && StalePasswords.hasLibraries(old.entry())) {
-        repairs.addAll(findHeldAccounts(names, old, current.get()));
+        repairs.addAll(findHeldAccounts(keyParser, old, current.get()));
       }
     }
     return repairs;
   }
 
   /** Describes a repair for the plan that the user reviews. */
-  public static Difference describe(Revert.Repair repair) {
+  public static Difference describe(WantedWrite.Repair repair) {
     SideEffect effect =
         switch (repair) {
-          case Revert.RevocationList _ -> SideEffect.REBUILDS_CRL;
-          case Revert.NewPassword _ -> SideEffect.ROTATES_PASSWORD;
-          case Revert.CheckIn _ -> SideEffect.CHECKS_IN_ACCOUNTS;
+          case WantedWrite.RebuildCrl _ -> SideEffect.REBUILDS_CRL;
+          case WantedWrite.RotatePassword _ -> SideEffect.ROTATES_PASSWORD;
+          case WantedWrite.CheckIn _ -> SideEffect.CHECKS_IN_ACCOUNTS;
         };
     return Difference.of(Difference.State.DIFFERENT, List.of(effect.note()));
   }
 
-  public static WriteStep step(Revert.Repair repair, PlannedChange change, Task<DataApi> api) {
+  public static WriteStep step(WantedWrite.Repair repair, PlannedChange change, Task<DataApi> api) {
     return WriteStep.of(
-        Phase.DATA, repair.namespace(), List.of(change), Probe.blind(() -> run(api.run(), repair)));
+        Phase.DATA,
+        repair.namespace(),
+        List.of(change),
+        Probe.unverifiable(() -> run(api.run(), repair)));
   }
 
-  private static void run(DataApi cluster, Revert.Repair repair)
+  private static void run(DataApi cluster, WantedWrite.Repair repair)
       throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(cluster, repair.mount());
     live.requireUnchanged();
     Optional<String> error =
         switch (repair) {
-          case Revert.RevocationList _ ->
+          case WantedWrite.RebuildCrl _ ->
               RestoredMount.buildRevocationLists(live.api(), live.path());
-          case Revert.NewPassword role ->
-              RestoredMount.rotate(live.api(), live.path(), role.role());
-          case Revert.CheckIn library ->
+          case WantedWrite.RotatePassword role ->
+              RestoredMount.rotatePassword(live.api(), live.path(), role.role());
+          case WantedWrite.CheckIn library ->
               LibraryCheckIn.run(live.api(), live.path(), library.library());
         };
     if (error.isPresent()) {
@@ -147,21 +150,23 @@ public final class Repairs {
    * in the running cluster without one. This queries the API, because {@code recover} may have no
    * fresh snapshot of the cluster.
    */
-  private List<Revert.Repair> findMissingCrls(NamespacedMount old, Map<String, StoredItem> issuers)
+  private List<WantedWrite.Repair> findMissingCrls(
+      NamespacedMount old, Map<String, StoredItem> issuers)
       throws IOException, InterruptedException {
     Optional<LiveMount> mount = issuers.isEmpty() ? Optional.empty() : live.find(old);
     if (mount.isEmpty()) {
       return List.of();
     }
     NamespacedMount current =
-        new NamespacedMount(mount.get().api().namespace(), old.entry().at(mount.get().path()));
-    List<Revert.Repair> repairs = new ArrayList<>();
+        new NamespacedMount(
+            mount.get().api().namespace(), old.entry().withPath(mount.get().path()));
+    List<WantedWrite.Repair> repairs = new ArrayList<>();
     for (String id : issuersWithCrl(old)) {
       StoredItem issuer = issuers.get(id);
       if (issuer != null
           && serves(mount.get(), "issuer/" + id + "/json", "certificate")
           && !serves(mount.get(), "issuer/" + id + "/crl", "crl")) {
-        repairs.add(new Revert.RevocationList(refOf(issuer), current));
+        repairs.add(new WantedWrite.RebuildCrl(refOf(issuer), current));
       }
     }
     return repairs;
@@ -173,55 +178,55 @@ public final class Repairs {
    */
   private static boolean serves(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
-    JsonObject response = mount.api().answerTo(mount.path() + path).json().orElse(Json.of());
-    return Fields.isSet(Json.objectOrEmpty(response, "data").get(field));
+    JsonObject response = mount.api().readRaw(mount.path() + path).json().orElse(Json.of());
+    return FieldRules.isSet(Json.objectOrEmpty(response, "data").get(field));
   }
 
   private Set<String> issuersWithCrl(NamespacedMount old) throws IOException {
-    String key = older.folderOf(old) + "crls/config";
-    byte[] record = older.snapshot().getAll(Set.of(key)).get(key);
+    String key = older.storagePrefixOf(old) + "crls/config";
+    byte[] record = older.snapshot().readAll(Set.of(key)).get(key);
     return record == null
         ? Set.of()
         : Json.objectOrEmpty(StoredJson.parse(key, record), "issuer_id_crl_map").keySet();
   }
 
-  private List<Revert.Repair> findStalePasswords(
-      RecordNames names, NamespacedMount old, NamespacedMount current) throws IOException {
+  private List<WantedWrite.Repair> findStalePasswords(
+      StorageKeyParser keyParser, NamespacedMount old, NamespacedMount current) throws IOException {
     Map<String, StoredItem> roles =
-        read(fresh.orElseThrow(), names, current, StalePasswords.STATIC_ROLES);
-    List<Revert.Repair> repairs = new ArrayList<>();
-    readChosen(names, old, StalePasswords.STATIC_ROLES)
+        read(fresh.orElseThrow(), keyParser, current, StalePasswords.STATIC_ROLES);
+    List<WantedWrite.Repair> repairs = new ArrayList<>();
+    readChosen(keyParser, old, StalePasswords.STATIC_ROLES)
         .forEach((name, role) -> {
           StoredItem now = roles.get(name);
           if (now != null
               && (StalePasswords.isMarked(now)
-                  || (wasLost.test(role) && hasSameRotation(role, now)))) {
-            repairs.add(new Revert.NewPassword(refOf(role), current, name));
+                  || (hasOutdatedPassword.test(role) && hasSameRotation(role, now)))) {
+            repairs.add(new WantedWrite.RotatePassword(refOf(role), current, name));
           }
         });
     return repairs;
   }
 
-  private List<Revert.Repair> findHeldAccounts(
-      RecordNames names, NamespacedMount old, NamespacedMount current) throws IOException {
+  private List<WantedWrite.Repair> findHeldAccounts(
+      StorageKeyParser keyParser, NamespacedMount old, NamespacedMount current) throws IOException {
     Set<String> held = StalePasswords.heldAccounts(fresh.orElseThrow(), current);
     Map<String, StoredItem> libraries =
-        read(fresh.orElseThrow(), names, current, StalePasswords.LIBRARIES);
-    List<Revert.Repair> repairs = new ArrayList<>();
-    readChosen(names, old, StalePasswords.LIBRARIES)
+        read(fresh.orElseThrow(), keyParser, current, StalePasswords.LIBRARIES);
+    List<WantedWrite.Repair> repairs = new ArrayList<>();
+    readChosen(keyParser, old, StalePasswords.LIBRARIES)
         .forEach((name, library) -> {
           StoredItem now = libraries.get(name);
           if (now != null
               && !Collections.disjoint(held, Json.texts(now.fields(), "service_account_names"))) {
-            repairs.add(new Revert.CheckIn(refOf(library), current, name));
+            repairs.add(new WantedWrite.CheckIn(refOf(library), current, name));
           }
         });
     return repairs;
   }
 
-  private Map<String, StoredItem> readChosen(RecordNames names, NamespacedMount old, String prefix)
-      throws IOException {
-    Map<String, StoredItem> items = read(older, names, old, prefix);
+  private Map<String, StoredItem> readChosen(
+      StorageKeyParser keyParser, NamespacedMount old, String prefix) throws IOException {
+    Map<String, StoredItem> items = read(older, keyParser, old, prefix);
     items.values().removeIf(item -> !isChosen.test(old, refOf(item)));
     return items;
   }
@@ -231,13 +236,17 @@ public final class Repairs {
    * follows the prefix.
    */
   private static Map<String, StoredItem> read(
-      SnapshotMounts snapshot, RecordNames names, NamespacedMount mount, String prefix)
+      SnapshotMounts snapshot, StorageKeyParser keyParser, NamespacedMount mount, String prefix)
       throws IOException {
     Map<String, StoredItem> items = new TreeMap<>();
     StoredItem.find(
-            snapshot.snapshot(), names, List.of(snapshot.folderOf(mount) + prefix), (_, _) -> true)
+            snapshot.snapshot(),
+            keyParser,
+            List.of(snapshot.storagePrefixOf(mount) + prefix),
+            (_, _) -> true)
         .values()
-        .forEach(item -> items.put(item.source().name().substring(prefix.length()), item));
+        .forEach(
+            item -> items.put(item.parsedKey().relativeKey().substring(prefix.length()), item));
     return items;
   }
 

@@ -14,8 +14,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /**
  * Checks whether CloudWatch could publish a stack's most recent alarm notification to SNS. If the
@@ -30,7 +30,7 @@ public record AlarmHistory(BackupStack stack) {
    * Returns a finding if CloudWatch's last attempt to publish a notification failed, or if the
    * history can't be read. Returns none if the attempt succeeded or if there has been no attempt.
    */
-  public List<Finding> check() {
+  public List<StackFinding> check() {
     try {
       Collection<String> alarms = stack.resources("AWS::CloudWatch::Alarm").values();
       String topic = stack.alarmTopic();
@@ -45,8 +45,10 @@ public record AlarmHistory(BackupStack stack) {
       return lastFailure(actions, topic).map(failure -> explain(failure, topic)).stream().toList();
     } catch (ExplainedException failure) {
       return List.of(
-          Finding.unchecked(
-              AlarmTopicCheck.TOPIC, "CloudWatch delivered its last alarm notification", failure));
+          StackFinding.unchecked(
+              AlarmTopicCheck.CHECK_NAME,
+              "CloudWatch delivered its last alarm notification",
+              failure));
     }
   }
 
@@ -74,19 +76,19 @@ public record AlarmHistory(BackupStack stack) {
         .filter(item -> item.historySummary().startsWith(FAILED));
   }
 
-  private static Finding explain(AlarmHistoryItem failure, String topic) {
+  private static StackFinding explain(AlarmHistoryItem failure, String topic) {
     String reason =
-        Json.object(String.valueOf(failure.historyData()))
+        Json.parseObject(String.valueOf(failure.historyData()))
             .flatMap(data -> Json.text(data, "error"))
             .orElse(failure.historySummary());
-    return new Finding(
+    return new StackFinding(
         Result.FAILED,
-        AlarmTopicCheck.TOPIC,
+        AlarmTopicCheck.CHECK_NAME,
         "CloudWatch couldn't send the notification for the alarm %s at %s: '%s'. Allow cloudwatch.amazonaws.com in the policies of the topic %s and of its KMS key. Then follow \"Send a test alert\" in docs/operate/alarms.md."
             .formatted(
                 failure.alarmName(),
                 failure.timestamp().truncatedTo(ChronoUnit.SECONDS),
-                Printable.line(reason),
+                Printable.escapeLine(reason),
                 topic));
   }
 }

@@ -10,12 +10,12 @@ import software.amazon.awssdk.services.sns.model.Subscription;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /** Checks that the messages in a stack's SNS topic reach a person. */
 public record AlarmTopicCheck(BackupStack stack) {
-  static final String TOPIC = "alarm topic";
+  static final String CHECK_NAME = "alarm topic";
 
   private static final String PENDING = "PendingConfirmation";
 
@@ -24,7 +24,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * CloudWatch can't publish to such a topic, because that key's policy doesn't allow it and can't
    * be changed.
    */
-  List<Finding> checkKey() {
+  List<StackFinding> checkKey() {
     try {
       String topic = stack.alarmTopic();
       Map<String, String> attributes =
@@ -35,13 +35,14 @@ public record AlarmTopicCheck(BackupStack stack) {
         return List.of();
       }
       return List.of(
-          new Finding(
+          new StackFinding(
               Result.FAILED,
-              TOPIC,
+              CHECK_NAME,
               "Alerts can't be delivered, because CloudWatch can't use the topic's key alias/aws/sns. Encrypt %s with a KMS key whose policy allows cloudwatch.amazonaws.com, or disable its encryption."
                   .formatted(topic)));
     } catch (ExplainedException failure) {
-      return List.of(Finding.unchecked(TOPIC, "CloudWatch can use the topic's key", failure));
+      return List.of(
+          StackFinding.unchecked(CHECK_NAME, "CloudWatch can use the topic's key", failure));
     }
   }
 
@@ -52,11 +53,11 @@ public record AlarmTopicCheck(BackupStack stack) {
    * @param withAttributes whether to also note if the address can be unsubscribed without
    *     authentication, which needs another permission
    */
-  public List<Finding> checkSubscription(boolean withAttributes) {
+  public List<StackFinding> checkSubscription(boolean withAttributes) {
     try {
       String topic = stack.alarmTopic();
       List<String> states = new ArrayList<>();
-      boolean canBeEnded = false;
+      boolean allowsAnonymousUnsubscribe = false;
       for (String state : subscriptions(topic)) {
         Map<String, String> attributes =
             !withAttributes || email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
@@ -64,31 +65,34 @@ public record AlarmTopicCheck(BackupStack stack) {
         // subscription.
         boolean pending = "true".equals(attributes.get(PENDING));
         states.add(pending ? PENDING : state);
-        canBeEnded |= !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
+        allowsAnonymousUnsubscribe |=
+            !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
       }
-      Finding delivery = describe(email(), topic, states);
-      return canBeEnded ? List.of(delivery, unprotected()) : List.of(delivery);
+      StackFinding delivery = describe(email(), topic, states);
+      return allowsAnonymousUnsubscribe
+          ? List.of(delivery, unsubscribeLinkFinding())
+          : List.of(delivery);
     } catch (ExplainedException failure) {
       return List.of(withoutSubscriptions(failure));
     }
   }
 
-  private Finding unprotected() {
-    return new Finding(
+  private StackFinding unsubscribeLinkFinding() {
+    return new StackFinding(
         Result.NOTE,
         "unsubscribe link",
         "Alerts to %s could stop by accident: the unsubscribe link in each email works without authentication, and email scanners open links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
             .formatted(email()));
   }
 
-  private static Finding withoutSubscriptions(ExplainedException failure) {
+  private static StackFinding withoutSubscriptions(ExplainedException failure) {
     if (failure.getCause() instanceof NotFoundException) {
-      return new Finding(
+      return new StackFinding(
           Result.FAILED,
-          StackCheck.MAIL,
+          StackCheck.ALARM_MAIL_CHECK,
           "No one receives alerts, because the SNS topic or its subscription was deleted. Create a topic, set AlarmTopicArn to its ARN, and redeploy.");
     }
-    return Finding.unchecked(StackCheck.MAIL, "anyone receives alerts", failure);
+    return StackFinding.unchecked(StackCheck.ALARM_MAIL_CHECK, "anyone receives alerts", failure);
   }
 
   /**
@@ -123,7 +127,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
    *     PendingConfirmation} or {@code Deleted}
    */
-  Finding describe(String email, String topic, List<String> states) {
+  StackFinding describe(String email, String topic, List<String> states) {
     boolean confirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
     String text;
     if (email.isEmpty()) {
@@ -147,7 +151,8 @@ public record AlarmTopicCheck(BackupStack stack) {
                   Printable.shellWord(topic),
                   Printable.shellWord(email));
     }
-    return new Finding(confirmed ? Result.PASSED : Result.FAILED, StackCheck.MAIL, text);
+    return new StackFinding(
+        confirmed ? Result.PASSED : Result.FAILED, StackCheck.ALARM_MAIL_CHECK, text);
   }
 
   private static boolean isArn(String state) {

@@ -10,9 +10,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.Schedule;
 import vaultsnapshot.stack.TemplateDefaults;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * Finds stack parameters that are probably mistakes: values that differ from samconfig.toml, and a
@@ -23,23 +23,23 @@ record ParameterCheck(BackupStack stack) {
    * Reports each deployed parameter whose value differs from the one in samconfig.toml, or from the
    * template's default if the file doesn't set it.
    */
-  List<Finding> compareWith(SamConfig config) {
+  List<StackFinding> compareWith(SamEnvironment environment) {
     Map<String, String> wanted;
     try {
-      if (!config.isUsed()) {
+      if (!environment.isSetUp()) {
         // The file has no real parameters to compare with. The stack got them elsewhere, for
         // example from SAM's command line.
         return List.of();
       }
-      wanted = config.parameters();
+      wanted = environment.parameters();
     } catch (InvalidInputException unreadable) {
       return List.of(
-          new Finding(
+          new StackFinding(
               Result.NOTE,
               "parameters",
               "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
     }
-    List<Finding> findings = new ArrayList<>();
+    List<StackFinding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
       String deployed = stack.parameter(name);
       // Remove backslashes before comparing, because SAM removes the backslash before a space or a
@@ -51,10 +51,10 @@ record ParameterCheck(BackupStack stack) {
       String text =
           wanted.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
-                  .formatted(deployed, config.file(), value)
+                  .formatted(deployed, environment.file(), value)
               : "The stack still has \"%s\", although %s doesn't set this parameter, because SAM keeps previously deployed values. To return to the default, add '%s=\"%s\"' to parameter_overrides and run sam deploy. To keep the deployed value, add that instead."
-                  .formatted(deployed, config.file(), name, value);
-      findings.add(new Finding(Result.WARNING, name, text));
+                  .formatted(deployed, environment.file(), name, value);
+      findings.add(new StackFinding(Result.WARNING, name, text));
     }
     return findings;
   }
@@ -63,10 +63,10 @@ record ParameterCheck(BackupStack stack) {
    * Reports a backup schedule that is so infrequent that TooOldAlarm fires even if every backup
    * succeeds.
    */
-  List<Finding> checkSchedule() {
+  List<StackFinding> checkSchedule() {
     if (!stack.hasSchedule()) {
       return List.of(
-          new Finding(
+          new StackFinding(
               Result.NOTE,
               "schedule",
               "The stack parameter Schedule is none, so you must trigger backups with your own scheduler."));
@@ -75,7 +75,7 @@ record ParameterCheck(BackupStack stack) {
     Optional<Duration> interval = schedule.longestInterval();
     if (interval.isEmpty()) {
       return List.of(
-          new Finding(
+          new StackFinding(
               Result.NOTE,
               "schedule",
               "Can't calculate when %s runs. Make sure that backups are at most MaxAgeHours apart."
@@ -86,7 +86,7 @@ record ParameterCheck(BackupStack stack) {
     }
     long hours = Math.ceilDiv(interval.get().toMinutes(), 60);
     return List.of(
-        new Finding(
+        new StackFinding(
             Result.WARNING,
             "schedule",
             "With %s, backups are up to %d hours apart, but MaxAgeHours is %s, so TooOldAlarm will fire even when backups succeed. Set MaxAgeHours=%d, or back up more often."

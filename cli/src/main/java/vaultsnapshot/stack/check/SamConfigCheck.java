@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.setup.DeployDefaults;
 
 /**
@@ -16,53 +16,53 @@ import vaultsnapshot.stack.setup.DeployDefaults;
  * settings in the build directory, and an {@code s3_prefix} that is shared with another stack, so
  * that {@code sam delete} removes the deployment package of both.
  */
-public record SamConfigCheck(SamConfig config) {
-  public List<Finding> run() {
-    return Stream.concat(checkSavedAnswers().stream(), checkPrefix().stream()).toList();
+public record SamConfigCheck(SamEnvironment environment) {
+  public List<StackFinding> run() {
+    return Stream.concat(checkTemplateFileKey().stream(), checkPrefix().stream()).toList();
   }
 
-  private Optional<Finding> checkSavedAnswers() {
-    if (!config.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
+  private Optional<StackFinding> checkTemplateFileKey() {
+    if (!environment.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
       return Optional.empty();
     }
-    Path stray = config.file().resolveSibling(".aws-sam/build/samconfig.toml");
+    Path stray = environment.file().resolveSibling(".aws-sam/build/samconfig.toml");
     String advice =
         "In %s, rename the key 'template_file' to 'template'. Otherwise, 'sam deploy --guided' and --save-params save your settings under .aws-sam/build, where the next build deletes them."
-            .formatted(config.file());
+            .formatted(environment.file());
     return Optional.of(
         Files.exists(stray)
-            ? new Finding(
+            ? new StackFinding(
                 Result.WARNING,
                 "template_file",
                 "SAM saved settings in %s. Copy the values that you need into your own samconfig.toml. %s"
                     .formatted(stray, advice))
-            : new Finding(Result.NOTE, "template_file", advice));
+            : new StackFinding(Result.NOTE, "template_file", advice));
   }
 
-  private Optional<Finding> checkPrefix() {
+  private Optional<StackFinding> checkPrefix() {
     try {
-      for (SamConfig other : config.used()) {
-        if (!other.stackName().equals(config.stackName())
-            && packageLocation(other).equals(packageLocation(config))) {
+      for (SamEnvironment other : environment.setUpEnvironments()) {
+        if (!other.stackName().equals(environment.stackName())
+            && packageLocation(other).equals(packageLocation(environment))) {
           return Optional.of(
-              new Finding(
+              new StackFinding(
                   Result.NOTE,
                   "s3_prefix",
                   "This stack shares its deployment package with the stack of the SAM environment [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
-                      .formatted(other.environment(), config.file())));
+                      .formatted(other.environmentName(), environment.file())));
         }
       }
       return Optional.empty();
     } catch (InvalidInputException unreadable) {
       return Optional.of(
-          new Finding(
+          new StackFinding(
               Result.NOTE,
               "s3_prefix",
               "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
     }
   }
 
-  private static List<Optional<String>> packageLocation(SamConfig stack)
+  private static List<Optional<String>> packageLocation(SamEnvironment stack)
       throws InvalidInputException {
     return List.of(
         stack.accountId(), stack.region(), stack.setting("s3_bucket"), stack.setting("s3_prefix"));

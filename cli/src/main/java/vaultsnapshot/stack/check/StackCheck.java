@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
@@ -16,19 +16,20 @@ import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.DeployedFunction;
 import vaultsnapshot.stack.StackVersion;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * Checks a deployed stack for the {@code check} command. The setup check runs inside the backup
  * function, because only there does it have the function's network and IAM role. This class then
  * checks the stack's parameters, and that its alarms reach somebody.
  *
- * @param config the environment in samconfig.toml from which the stack should have been deployed,
- *     if there is one
+ * @param environment the environment in samconfig.toml from which the stack should have been
+ *     deployed, if there is one
  * @param pathStyle whether to use path-style S3 URLs
  */
-public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean pathStyle) {
-  public static final String MAIL = "alarm mail";
+public record StackCheck(
+    BackupStack stack, Optional<SamEnvironment> environment, boolean pathStyle) {
+  public static final String ALARM_MAIL_CHECK = "alarm mail";
 
   /** The possible outcomes of a single check, ordered from worst to best. */
   public enum Result {
@@ -39,13 +40,13 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     PASSED
   }
 
-  public record Finding(Result result, String check, String text) {
+  public record StackFinding(Result result, String check, String text) {
     /**
      * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a
      * failure with the same text.
      */
     private static final String REQUEST_ID =
-        ", %1$s| \\(%1$s\\)".formatted(AwsAnswer.REQUEST_ID_PATTERN);
+        ", %1$s| \\(%1$s\\)".formatted(AwsErrorResponse.REQUEST_ID_PATTERN);
 
     /**
      * Returns the finding for a check that couldn't run. A missing permission is only a note, so
@@ -53,10 +54,11 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
      *
      * @param question the text that completes the sentence "Couldn't check whether ..."
      */
-    public static Finding unchecked(String check, String question, ExplainedException failure) {
+    public static StackFinding unchecked(
+        String check, String question, ExplainedException failure) {
       boolean denied =
           failure.getCause() instanceof AwsServiceException error && AwsAccount.isDenial(error);
-      return new Finding(
+      return new StackFinding(
           denied ? Result.NOTE : Result.WARNING,
           check,
           "Couldn't check whether %s. %s"
@@ -70,7 +72,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
    * @param passed whether the setup check inside the function concluded that a backup would work
    * @param findings the results of the individual checks, worst first
    */
-  public record Report(boolean passed, List<Finding> findings, StackVersion version) {
+  public record Report(boolean passed, List<StackFinding> findings, StackVersion version) {
     /**
      * Returns whether the function's setup check passed and no finding is a failure or a warning.
      * Notes and skipped checks, such as those that wait for the first backup, don't count as
@@ -88,52 +90,53 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
    * @param notes receives progress messages for the user that explain a delay
    */
   public Report run(Consumer<String> notes) throws ExplainedException, InterruptedException {
-    DeployedFunction function = new DeployedFunction(stack, stack.function(), notes);
-    JsonObject answer = function.invoke(Json.of("action", "check")).json();
-    List<Finding> findings = new ArrayList<>(findings(answer));
+    DeployedFunction function = new DeployedFunction(stack, stack.backupFunction(), notes);
+    JsonObject response = function.invoke(Json.of("action", "check")).json();
+    List<StackFinding> findings = new ArrayList<>(findings(response));
     AlarmTopicCheck topic = new AlarmTopicCheck(stack);
     findings.addAll(topic.checkSubscription(/* withAttributes= */ true));
     findings.addAll(topic.checkKey());
     findings.addAll(new AlarmHistory(stack).check());
     ParameterCheck parameters = new ParameterCheck(stack);
     findings.addAll(parameters.checkSchedule());
-    config.ifPresent(file -> findings.addAll(parameters.compareWith(file)));
-    config.ifPresent(file -> findings.addAll(new SamConfigCheck(file).run()));
-    StackVersion version = StackVersion.of(stack, Json.text(answer, "toolVersion"));
-    if (version.isFirst()) {
-      new EarlyStackCheck(stack, pathStyle).run().ifPresent(findings::add);
+    environment.ifPresent(file -> findings.addAll(parameters.compareWith(file)));
+    environment.ifPresent(file -> findings.addAll(new SamConfigCheck(file).run()));
+    StackVersion version = StackVersion.of(stack, Json.text(response, "toolVersion"));
+    if (version.isEarlyRelease()) {
+      new EarlyReleaseCheck(stack, pathStyle).run().ifPresent(findings::add);
     }
-    findings.sort(Comparator.comparing(Finding::result));
-    return new Report(Json.flag(answer, "passed").orElse(false), findings, version);
+    findings.sort(Comparator.comparing(StackFinding::result));
+    return new Report(Json.flag(response, "passed").orElse(false), findings, version);
   }
 
   /**
    * Returns whether a finding in a cluster's status comes from one of the alarm delivery checks
    * that this class also runs, so that {@code check} would otherwise show it twice.
    */
-  public static boolean isOwn(Finding finding) {
-    return finding.check().equals(MAIL) || finding.check().equals(AlarmTopicCheck.TOPIC);
+  public static boolean isAlarmDeliveryFinding(StackFinding finding) {
+    return finding.check().equals(ALARM_MAIL_CHECK)
+        || finding.check().equals(AlarmTopicCheck.CHECK_NAME);
   }
 
   /**
    * Parses the function's response, which contains an error instead of checks if the function
    * failed.
    */
-  static List<Finding> findings(JsonObject answer) {
-    List<JsonObject> checks = Json.objects(answer, "checks");
+  static List<StackFinding> findings(JsonObject response) {
+    List<JsonObject> checks = Json.objects(response, "checks");
     if (checks.isEmpty()) {
       return List.of(
-          new Finding(
+          new StackFinding(
               Result.FAILED,
               "function",
-              Json.text(answer, "errorMessage")
+              Json.text(response, "errorMessage")
                   .map(error -> error + " (the stack's log group has the details)")
                   .orElse(
                       "The function's response contains no check results. Deploy the stack again.")));
     }
     return checks.stream()
         .map(check ->
-            new Finding(
+            new StackFinding(
                 result(Json.text(check, "result").orElse("")),
                 Json.text(check, "check").orElse(""),
                 Json.text(check, "finding").orElse("")))
@@ -143,7 +146,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
   /** Parses a result. An unknown one, such as from a later version, counts as a warning. */
   private static Result result(String label) {
     return Stream.of(Result.values())
-        .filter(known -> RecordJson.label(known).equals(label))
+        .filter(known -> RecordJson.jsonName(known).equals(label))
         .findFirst()
         .orElse(Result.WARNING);
   }

@@ -17,18 +17,18 @@ public final class SamTags {
 
   private SamTags() {}
 
-  public static Map<String, String> of(SamConfig config) throws InvalidInputException {
+  public static Map<String, String> of(SamEnvironment environment) throws InvalidInputException {
     // Reject tags that are a TOML table. SAM can't read them either, although its own --save-params
     // writes them that way.
-    if (config.isTable(KEY)) {
-      throw unreadable(config);
+    if (environment.isTable(KEY)) {
+      throw unreadable(environment);
     }
     Map<String, String> tags = new LinkedHashMap<>();
-    for (Token token : config.value(KEY).orElse(List.of())) {
+    for (Token token : environment.value(KEY).orElse(List.of())) {
       if (token.kind().equals("s")) {
-        tags.putAll(parse(token.text()).orElseThrow(() -> unreadable(config)));
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadable(environment)));
       } else if (!"[,]".contains(token.kind())) {
-        throw unreadable(config);
+        throw unreadable(environment);
       }
     }
     return tags;
@@ -49,13 +49,13 @@ public final class SamTags {
   }
 
   private static String plain(String text) {
-    return SamConfig.unquote(text).replace("\\ ", " ");
+    return SamEnvironment.unquote(text).replace("\\ ", " ");
   }
 
-  private static InvalidInputException unreadable(SamConfig config) {
+  private static InvalidInputException unreadable(SamEnvironment environment) {
     return new InvalidInputException(
-        config.file().toString(),
+        environment.file().toString(),
         "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"
-            .formatted(config.environment()));
+            .formatted(environment.environmentName()));
   }
 }

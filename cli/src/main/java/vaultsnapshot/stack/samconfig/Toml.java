@@ -86,7 +86,7 @@ public final class Toml {
         throw invalid(at, "has an unexpected character or quote, so it isn't valid TOML");
       } else if (token.group("newline") != null) {
         if (depth == 0 && !statement.isEmpty()) {
-          table = add(table, List.copyOf(statement));
+          table = parseStatement(table, List.copyOf(statement));
           tableEnds.put(table, at);
           statement.clear();
         }
@@ -104,7 +104,8 @@ public final class Toml {
    * Parses one table header or key-value pair, and returns the table that the next statement
    * belongs to.
    */
-  private List<String> add(List<String> table, List<Token> statement) throws InvalidInputException {
+  private List<String> parseStatement(List<String> table, List<Token> statement)
+      throws InvalidInputException {
     int start = statement.getFirst().start();
     String kinds = statement.stream().map(Token::kind).collect(Collectors.joining());
     if (HEADER.matcher(kinds).matches()) {

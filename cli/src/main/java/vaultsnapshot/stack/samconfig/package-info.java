@@ -1,4 +1,4 @@
-/** Reads and edits {@code samconfig.toml}. Start reading at {@code SamConfig}. */
+/** Reads and edits {@code samconfig.toml}. Start reading at {@code SamEnvironment}. */
 @NullMarked
 package vaultsnapshot.stack.samconfig;
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.TemplateDefaults;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /**
@@ -20,7 +20,7 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
  * @param skipped the names of the settings that aren't copied, grouped by the reason
  */
 public record InheritedSettings(
-    SamConfig source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
+    SamEnvironment source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
   /**
    * The settings and parameters that are neither copied nor reported as skipped, because {@code
    * setup} chooses them for each stack or they have no effect on this template.
@@ -31,10 +31,10 @@ public record InheritedSettings(
           "region",
           "resolve_s3",
           "image_repositories",
-          SamConfig.OVERRIDES,
+          SamEnvironment.OVERRIDES,
           "ClusterName",
           "VaultAddr",
-          SamConfig.SECRET);
+          SamEnvironment.SECRET_ARN_PARAMETER);
 
   private static final Set<String> PORTABLE =
       Set.of(
@@ -60,7 +60,7 @@ public record InheritedSettings(
    * @param alreadySet the settings and parameters for which the new environment has its own value
    */
   static InheritedSettings of(
-      SamConfig source, Set<String> alreadySet, boolean sameAccount, boolean sameRegion)
+      SamEnvironment source, Set<String> alreadySet, boolean sameAccount, boolean sameRegion)
       throws InvalidInputException {
     Set<String> parameters = source.parameters().keySet();
     InheritedSettings result =
@@ -69,7 +69,7 @@ public record InheritedSettings(
     values.keySet().removeAll(alreadySet);
     values.forEach((name, value) -> {
       if (name.equals("s3_prefix")
-          || (parameters.contains(name) && !name.equals(SamConfig.BOUNDARY))) {
+          || (parameters.contains(name) && !name.equals(SamEnvironment.BOUNDARY))) {
         result.skip(name, Reason.PER_CLUSTER);
       } else if (!sameAccount && !PORTABLE.contains(name)) {
         result.skip(name, Reason.OTHER_ACCOUNT);
@@ -90,7 +90,8 @@ public record InheritedSettings(
    * Returns the source environment's settings and parameters whose values differ from the defaults
    * that a new environment gets anyway.
    */
-  private static Map<String, String> customValues(SamConfig source) throws InvalidInputException {
+  private static Map<String, String> customValues(SamEnvironment source)
+      throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());
     values.entrySet().removeIf(each -> each.getValue().equals(TemplateDefaults.of(each.getKey())));
     Map<String, String> defaults =
@@ -98,7 +99,7 @@ public record InheritedSettings(
             "capabilities",
             "CAPABILITY_IAM",
             "s3_prefix",
-            SetupRequest.stack(source),
+            SetupRequest.stackNameOrDefault(source),
             "template",
             DeployDefaults.BUILT_TEMPLATE,
             "template_file",
@@ -108,7 +109,7 @@ public record InheritedSettings(
         throw new InvalidInputException(
             source.file().toString(),
             "the key '%s' in [%s] is a table, which setup can't copy to the new environment. Write it as a string of key=value pairs."
-                .formatted(name, source.environment()));
+                .formatted(name, source.environmentName()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {
         values.put(name, withoutComments(source.value(name).orElseThrow()));
@@ -125,14 +126,14 @@ public record InheritedSettings(
         .replaceFirst(", ]$", "]");
   }
 
-  SamConfig applyTo(SamConfig target) throws InvalidInputException {
-    SamConfig config = target;
+  SamEnvironment applyTo(SamEnvironment target) throws InvalidInputException {
+    SamEnvironment environment = target;
     for (Map.Entry<String, String> each : copied.entrySet()) {
-      config =
-          each.getKey().equals(SamConfig.BOUNDARY)
-              ? config.withParameter(SamConfig.BOUNDARY, each.getValue())
-              : config.withCopyOf(each.getKey(), source);
+      environment =
+          each.getKey().equals(SamEnvironment.BOUNDARY)
+              ? environment.withParameter(SamEnvironment.BOUNDARY, each.getValue())
+              : environment.withCopyOf(each.getKey(), source);
     }
-    return config;
+    return environment;
   }
 }

@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.secretsmanager.model.Tag;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.secret.Pem;
@@ -46,7 +46,7 @@ record LoginSecret(AwsAccount account, String id) {
                 "secret_id",
                 login.secretId().map(Secret::value),
                 "ca_cert",
-                Optional.of(cas(vault)).filter(pem -> !pem.isEmpty()),
+                Optional.of(caCertificatesPem(vault)).filter(pem -> !pem.isEmpty()),
                 "tls_server_name",
                 vault.tlsServerName(),
                 "headers",
@@ -54,12 +54,12 @@ record LoginSecret(AwsAccount account, String id) {
             .toString());
   }
 
-  private static String cas(VaultSettings vault) {
+  private static String caCertificatesPem(VaultSettings vault) {
     return vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
   }
 
-  static void requireRoomForCas(VaultSettings vault) throws InvalidInputException {
-    if (cas(vault).length() > MAX_CA_LENGTH) {
+  static void requireRoomForCaCertificates(VaultSettings vault) throws InvalidInputException {
+    if (caCertificatesPem(vault).length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
           "Configuration error",
           "Your %d CA certificates don't fit in a Secrets Manager secret. Set VAULT_CACERT to a file with only the cluster's CA"
@@ -89,7 +89,7 @@ record LoginSecret(AwsAccount account, String id) {
   }
 
   /** Reads the secret. Use the result only if {@code problems} stays empty. */
-  ClusterSecret read(Problems problems) throws ExplainedException {
+  ClusterSecret read(InputProblems problems) throws ExplainedException {
     String text =
         SecretStore.text(
             call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));

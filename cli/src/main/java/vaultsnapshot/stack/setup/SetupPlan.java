@@ -9,20 +9,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * What {@link Setup} will do. The plan contains no credentials.
  *
- * @param config the cluster's environment in samconfig.toml, before setup changes it
+ * @param environment the cluster's environment in samconfig.toml, before setup changes it
  * @param missing the resources to create. The other resources already exist with the right content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
  * @param parameters the template parameters to add or change in samconfig.toml, except for the ARN
  *     of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
- * @param nodes the addresses of individual Vault nodes, which the user can choose to add
- * @param shared the Vault addresses of a new stack that another SAM environment also uses, mapped
- *     to that environment's name
+ * @param optionalNodeAddresses the addresses of individual Vault nodes, which the user can choose
+ *     to add
+ * @param addressesOfOtherEnvironments the Vault addresses of a new stack that another SAM
+ *     environment also uses, mapped to that environment's name
  * @param hasSubnets whether the function will run in VPC subnets
  * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
  *     created with the user's headers
@@ -31,14 +32,14 @@ import vaultsnapshot.stack.samconfig.SamConfig;
  */
 public record SetupPlan(
     SetupRequest request,
-    SamConfig config,
+    SamEnvironment environment,
     DeployTarget target,
     Set<Part> missing,
     Optional<String> secretArn,
     Map<String, String> parameters,
     List<URI> addresses,
-    List<URI> nodes,
-    Map<URI, String> shared,
+    List<URI> optionalNodeAddresses,
+    Map<URI, String> addressesOfOtherEnvironments,
     boolean hasSubnets,
     boolean hasHeaders,
     Optional<URI> unverifiedServer) {
@@ -54,8 +55,8 @@ public record SetupPlan(
   }
 
   /** Returns the name of the stack. A new Secrets Manager secret gets the same name. */
-  public String stack() {
-    return SetupRequest.stack(config);
+  public String stackName() {
+    return SetupRequest.stackNameOrDefault(environment);
   }
 
   public AwsAccount account() {
@@ -67,7 +68,7 @@ public record SetupPlan(
    * secret or by writing a new secret ARN to samconfig.toml.
    */
   public boolean choosesAccount() {
-    return secretArn.isEmpty() || parameters.containsKey(SamConfig.SECRET);
+    return secretArn.isEmpty() || parameters.containsKey(SamEnvironment.SECRET_ARN_PARAMETER);
   }
 
   public boolean changesNothing() {
@@ -79,19 +80,19 @@ public record SetupPlan(
    * parameter.
    */
   public SetupPlan withNodes() {
-    List<URI> all = Stream.concat(addresses.stream(), nodes.stream()).toList();
+    List<URI> all = Stream.concat(addresses.stream(), optionalNodeAddresses.stream()).toList();
     Map<String, String> changed = new LinkedHashMap<>(parameters);
     changed.put("VaultAddr", join(all));
     return new SetupPlan(
         request,
-        config,
+        environment,
         target,
         missing,
         secretArn,
         changed,
         all,
         List.of(),
-        shared,
+        addressesOfOtherEnvironments,
         hasSubnets,
         hasHeaders,
         unverifiedServer);
@@ -103,14 +104,14 @@ public record SetupPlan(
   public SetupPlan withHeaders() {
     return new SetupPlan(
         request,
-        config,
+        environment,
         target,
         missing,
         secretArn,
         parameters,
         addresses,
-        nodes,
-        shared,
+        optionalNodeAddresses,
+        addressesOfOtherEnvironments,
         hasSubnets,
         true,
         unverifiedServer);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * The user's arguments to {@code setup}.
@@ -25,19 +25,21 @@ public record SetupRequest(
    * Reads samconfig.toml, and returns this cluster's existing SAM environment, or a new one for it.
    * Fails rather than return an environment that belongs to another cluster.
    */
-  public SamConfig readConfig() throws IOException {
-    SamConfig first = SamConfig.read(file);
+  public SamEnvironment readConfig() throws IOException {
+    SamEnvironment first = SamEnvironment.read(file);
     List<String> own = new ArrayList<>();
-    for (SamConfig used : first.used()) {
-      if (used.isTable(SamConfig.OVERRIDES)
-          && !used.parameters().keySet().containsAll(List.of("ClusterName", SamConfig.SECRET))) {
+    for (SamEnvironment used : first.setUpEnvironments()) {
+      if (used.isTable(SamEnvironment.OVERRIDES)
+          && !used.parameters()
+              .keySet()
+              .containsAll(List.of("ClusterName", SamEnvironment.SECRET_ARN_PARAMETER))) {
         throw new InvalidInputException(
             file.toString(),
             "the SAM environment [%s] lacks ClusterName or CredentialsSecretArn. Add them to its parameter_overrides; 'vault-snapshot check' shows the deployed values. They may have been removed by 'sam deploy --save-params', which keeps only the parameters on its command line."
-                .formatted(used.environment()));
+                .formatted(used.environmentName()));
       }
       if (cluster.equals(used.parameters().get("ClusterName"))) {
-        own.add(used.environment());
+        own.add(used.environmentName());
       }
     }
     if (environment.isEmpty() && own.size() > 1) {
@@ -46,13 +48,14 @@ public record SetupRequest(
           "the environments %s have the same ClusterName. Choose one with --config-env."
               .formatted(own));
     }
-    String fresh = isTaken(first) ? cluster.replace('.', '-') : SamConfig.DEFAULT;
-    SamConfig config = first.in(environment.orElse(own.isEmpty() ? fresh : own.getFirst()));
-    if (!own.contains(config.environment()) && isTaken(config)) {
+    String fresh = isTaken(first) ? cluster.replace('.', '-') : SamEnvironment.DEFAULT;
+    SamEnvironment config =
+        first.forEnvironment(environment.orElse(own.isEmpty() ? fresh : own.getFirst()));
+    if (!own.contains(config.environmentName()) && isTaken(config)) {
       throw new InvalidInputException(
           file.toString(),
           "the SAM environment [%s] or its stack '%s' belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
-              .formatted(config.environment(), stack(config)));
+              .formatted(config.environmentName(), stackNameOrDefault(config)));
     }
     return config;
   }
@@ -61,13 +64,16 @@ public record SetupRequest(
    * Returns whether this SAM environment, or another one with the same stack name, is already set
    * up for a cluster.
    */
-  private static boolean isTaken(SamConfig config) throws InvalidInputException {
-    return config.used().stream().anyMatch(used -> stack(used).equals(stack(config)));
+  private static boolean isTaken(SamEnvironment environment) throws InvalidInputException {
+    return environment.setUpEnvironments().stream()
+        .anyMatch(used -> stackNameOrDefault(used).equals(stackNameOrDefault(environment)));
   }
 
-  static String stack(SamConfig config) {
+  static String stackNameOrDefault(SamEnvironment environment) {
     String suffix =
-        config.environment().equals(SamConfig.DEFAULT) ? "" : "-" + config.environment();
-    return config.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
+        environment.environmentName().equals(SamEnvironment.DEFAULT)
+            ? ""
+            : "-" + environment.environmentName();
+    return environment.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
   }
 }

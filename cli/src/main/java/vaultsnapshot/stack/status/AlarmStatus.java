@@ -19,8 +19,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.AlarmHistory;
 import vaultsnapshot.stack.check.AlarmTopicCheck;
-import vaultsnapshot.stack.check.StackCheck.Finding;
-import vaultsnapshot.stack.status.Problem.Severity;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.status.HealthProblem.Severity;
 
 /** Finds the alarms of a stack that are firing, or that can't alert anybody. */
 record AlarmStatus(
@@ -33,7 +33,7 @@ record AlarmStatus(
    * The one alarm that intentionally has no alarm action, and so isn't reported as muted.
    * NewAuditProblemsAlarm sends the email about audit problems instead.
    */
-  private static final String WITHOUT_MAIL = "AuditProblemsAlarm";
+  private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {
     Map<String, String> names = new LinkedHashMap<>();
@@ -49,14 +49,14 @@ record AlarmStatus(
     MetricAlarm failedEvents = alarms.get(names.getOrDefault("FailedEventsAlarm", ""));
     boolean runFailed = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
     List<String> states = new ArrayList<>();
-    List<Problem> problems = new ArrayList<>();
+    List<HealthProblem> problems = new ArrayList<>();
     for (Map.Entry<String, String> resource : names.entrySet()) {
       String title = resource.getKey();
       MetricAlarm alarm = alarms.get(resource.getValue());
       if (alarm == null) {
         states.add(title + " deleted");
         problems.add(
-            new Problem(
+            new HealthProblem(
                 Severity.WARNING,
                 "%s was deleted, so it can't alert you. Create the alarm %s again, as in template.yaml."
                     .formatted(title, resource.getValue())));
@@ -65,20 +65,20 @@ record AlarmStatus(
       if (alarm.stateValue() == StateValue.ALARM) {
         states.add(title);
         problems.add(
-            new Problem(
+            new HealthProblem(
                 severity(title), title + " is firing. " + explain(title, alarm, runFailed)));
       }
-      if (alarm.alarmActions().isEmpty() && !title.equals(WITHOUT_MAIL)) {
+      if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
         states.add(title + " muted");
         problems.add(
-            new Problem(
+            new HealthProblem(
                 Severity.WARNING,
                 "%s has no action, so it alerts no one. Add the stack's SNS topic to the alarm %s again."
                     .formatted(title, alarm.alarmName())));
       } else if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
         states.add(title + " muted");
         problems.add(
-            new Problem(
+            new HealthProblem(
                 Severity.WARNING,
                 "%s sends no alerts, because its actions are disabled. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
                     .formatted(
@@ -87,8 +87,8 @@ record AlarmStatus(
                         Printable.shellWord(alarm.alarmName()))));
       }
     }
-    List<Finding> findings = checkDelivery(names);
-    for (Finding finding : findings) {
+    List<StackFinding> findings = checkDelivery(names);
+    for (StackFinding finding : findings) {
       switch (finding.result()) {
         case FAILED -> states.add("no mail");
         case WARNING -> states.add(Health.UNKNOWN);
@@ -103,8 +103,8 @@ record AlarmStatus(
    * Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS
    * subscription.
    */
-  private List<Finding> checkDelivery(Map<String, String> names) {
-    List<Finding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
+  private List<StackFinding> checkDelivery(Map<String, String> names) {
+    List<StackFinding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
     findings.addAll(new AlarmHistory(stack).check());
     findings.addAll(new AlarmTopicCheck(stack).checkSubscription(/* withAttributes= */ false));
     return findings;

@@ -40,7 +40,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
    * How far back to query with a period of one minute. CloudWatch keeps such data points for 15
    * days, so this leaves a margin of one day.
    */
-  private static final Duration MINUTES_KEPT = Duration.ofDays(14);
+  private static final Duration MINUTE_POINTS_RETENTION = Duration.ofDays(14);
 
   /**
    * A metric's maximum value during one period.
@@ -82,7 +82,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
     Instant start = end.minus(Duration.ofDays(KEPT_DAYS));
     Optional<Point> last = Optional.empty();
     for (Duration period : List.of(Duration.ofDays(7), DAY, HOUR, Duration.ofMinutes(1))) {
-      if (period.compareTo(HOUR) < 0 && start.plus(MINUTES_KEPT).isBefore(now)) {
+      if (period.compareTo(HOUR) < 0 && start.plus(MINUTE_POINTS_RETENTION).isBefore(now)) {
         break;
       }
       List<Point> points = read(metric, start, end, period);

@@ -20,7 +20,7 @@ public record ClusterStatus(
     Health lastBackup,
     Health schedule,
     Health lastAudit,
-    Health copy,
+    Health replication,
     Health restoreTest,
     Health alarms,
     List<String> stackNotes) {
@@ -56,7 +56,7 @@ public record ClusterStatus(
         lastBackup,
         schedule,
         lastAudit,
-        copy,
+        replication,
         restoreTest,
         alarms,
         stackNotes);
@@ -75,25 +75,25 @@ public record ClusterStatus(
         lastBackup,
         schedule,
         lastAudit,
-        copy,
+        replication,
         restoreTest,
         alarms.withoutStackChecks(),
         stackNotes);
   }
 
   public List<Health> columns() {
-    return List.of(lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
+    return List.of(lastBackup, schedule, lastAudit, replication, restoreTest, alarms);
   }
 
   /**
    * Returns the problems of all columns, worst first. A problem that affects several columns
    * appears only once.
    */
-  public List<Problem> problems() {
+  public List<HealthProblem> problems() {
     return columns().stream()
         .flatMap(column -> column.problems().stream())
         .distinct()
-        .sorted(Comparator.comparing(Problem::severity))
+        .sorted(Comparator.comparing(HealthProblem::severity))
         .toList();
   }
 
@@ -109,6 +109,7 @@ public record ClusterStatus(
 
   /** Returns whether backups are known to be off, overdue or failing. */
   public boolean hasFailed() {
-    return problems().stream().anyMatch(problem -> problem.severity() == Problem.Severity.FAILED);
+    return problems().stream()
+        .anyMatch(problem -> problem.severity() == HealthProblem.Severity.FAILED);
   }
 }

@@ -38,7 +38,7 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
 
   /** Parses a log event. Returns nothing if it reports no failure. */
   static Optional<ErrorEvent> parse(Instant time, String stream, String text) {
-    JsonObject line = Json.object(text).orElseGet(JsonObject::new);
+    JsonObject line = Json.parseObject(text).orElseGet(JsonObject::new);
     // Ignore platform.initReport: after a failed start, Lambda starts the function again within the
     // invocation.
     if (Json.text(line, "type").orElse("").equals("platform.report")) {
@@ -71,7 +71,7 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
   }
 
   private static ErrorEvent of(Instant time, String stream, Source source, String text) {
-    String line = Printable.line(text.strip().replaceAll("\\s+", " "));
+    String line = Printable.escapeLine(text.strip().replaceAll("\\s+", " "));
     return new ErrorEvent(
         time,
         stream,

@@ -23,7 +23,8 @@ record FailedInvocations(BackupStack stack, Instant now) {
       return Optional.empty();
     }
     try {
-      String rule = stack.resource(ScheduleStatus.RULE, ScheduleStatus.BACKUP);
+      String rule =
+          stack.resource(ScheduleStatus.RULE_RESOURCE_TYPE, ScheduleStatus.BACKUP_RULE_ID);
       Metric failures =
           Metric.builder()
               .namespace("AWS/Events")
@@ -48,7 +49,7 @@ record FailedInvocations(BackupStack stack, Instant now) {
         .formatted(
             time,
             stack.account().cliOptions(),
-            Printable.shellWord(stack.function()),
+            Printable.shellWord(stack.backupFunction()),
             Printable.shellWord(ruleArn.toString()));
   }
 }

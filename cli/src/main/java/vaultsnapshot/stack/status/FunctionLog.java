@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.ResourceNotFoundExce
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /**
  * Finds one function's newest error in the stack's log group. The log is searched at most once, and
@@ -53,7 +53,7 @@ final class FunctionLog {
   /**
    * Excludes the errors before the function's last success. Call this before {@link #findError}.
    */
-  void succeededAt(Instant time) {
+  void ignoreErrorsBefore(Instant time) {
     if (time.isAfter(since)) {
       since = time;
     }
@@ -66,7 +66,7 @@ final class FunctionLog {
       try {
         error = search();
       } catch (ExplainedException failure) {
-        note = Optional.of(Finding.unchecked("log", "the log has an error", failure).text());
+        note = Optional.of(StackFinding.unchecked("log", "the log has an error", failure).text());
       }
     }
     return error;
@@ -77,9 +77,9 @@ final class FunctionLog {
    * search is only a note, so that it doesn't affect the exit code.
    */
   Health addTo(Health column) {
-    List<Finding> findings = new ArrayList<>(column.findings());
-    note.ifPresent(text -> findings.add(new Finding(Result.NOTE, "log", text)));
-    return new Health(column.state(), column.time(), column.ownProblems(), findings, error);
+    List<StackFinding> findings = new ArrayList<>(column.findings());
+    note.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
+    return new Health(column.state(), column.time(), column.directProblems(), findings, error);
   }
 
   private Optional<LoggedError> search() throws ExplainedException {
@@ -87,7 +87,7 @@ final class FunctionLog {
     if (group == null) {
       return Optional.empty();
     }
-    String function = kind == Kind.BACKUP ? stack.function() : stack.auditFunction();
+    String function = kind == Kind.BACKUP ? stack.backupFunction() : stack.auditFunction();
     try {
       return stack
           .account()

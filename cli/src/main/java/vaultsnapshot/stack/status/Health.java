@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.stack.check.StackCheck;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
-import vaultsnapshot.stack.status.Problem.Severity;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.status.HealthProblem.Severity;
 
 /**
  * One column of a cluster's status, such as its last backup.
@@ -25,17 +25,21 @@ import vaultsnapshot.stack.status.Problem.Severity;
 public record Health(
     String state,
     Optional<Instant> time,
-    List<Problem> ownProblems,
-    List<Finding> findings,
+    List<HealthProblem> directProblems,
+    List<StackFinding> findings,
     Optional<LoggedError> error) {
   public static final String OK = "ok";
   static final String UNKNOWN = "unknown";
 
-  Health(String state, Optional<Instant> time, List<Problem> problems, List<Finding> findings) {
+  Health(
+      String state,
+      Optional<Instant> time,
+      List<HealthProblem> problems,
+      List<StackFinding> findings) {
     this(state, time, problems, findings, Optional.empty());
   }
 
-  Health(String state, Optional<Instant> time, List<Problem> problems) {
+  Health(String state, Optional<Instant> time, List<HealthProblem> problems) {
     this(state, time, problems, List.of());
   }
 
@@ -44,7 +48,7 @@ public record Health(
   }
 
   static Health bad(String state, Severity severity, String message) {
-    return new Health(state, Optional.empty(), List.of(new Problem(severity, message)));
+    return new Health(state, Optional.empty(), List.of(new HealthProblem(severity, message)));
   }
 
   static Health unknown(IOException failure) {
@@ -56,7 +60,7 @@ public record Health(
    * identical text and is shown only once.
    */
   private static String withoutRequestId(String message) {
-    return message.replaceAll(", " + AwsAnswer.REQUEST_ID_PATTERN, "");
+    return message.replaceAll(", " + AwsErrorResponse.REQUEST_ID_PATTERN, "");
   }
 
   /**
@@ -71,16 +75,16 @@ public record Health(
     }
   }
 
-  Health at(Instant when) {
-    return new Health(state, Optional.of(when), ownProblems, findings, error);
+  Health withTime(Instant when) {
+    return new Health(state, Optional.of(when), directProblems, findings, error);
   }
 
-  public List<Problem> problems() {
-    List<Problem> problems = new ArrayList<>(ownProblems);
-    for (Finding finding : findings) {
+  public List<HealthProblem> problems() {
+    List<HealthProblem> problems = new ArrayList<>(directProblems);
+    for (StackFinding finding : findings) {
       if (finding.result() == Result.FAILED || finding.result() == Result.WARNING) {
         problems.add(
-            new Problem(
+            new HealthProblem(
                 finding.result() == Result.FAILED ? Severity.WARNING : Severity.UNKNOWN,
                 finding.text()));
       }
@@ -95,7 +99,7 @@ public record Health(
   List<String> notes() {
     return findings.stream()
         .filter(finding -> finding.result() == Result.NOTE || finding.result() == Result.NOT_TRIED)
-        .map(Finding::text)
+        .map(StackFinding::text)
         .toList();
   }
 
@@ -107,8 +111,8 @@ public record Health(
     return new Health(
         state,
         time,
-        ownProblems,
-        findings.stream().filter(finding -> !StackCheck.isOwn(finding)).toList(),
+        directProblems,
+        findings.stream().filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding)).toList(),
         error);
   }
 }

@@ -10,11 +10,11 @@ import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmMuteRuleStatus;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmMuteRuleSummary;
 import software.amazon.awssdk.services.cloudwatch.model.ResourceNotFoundException;
-import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /**
  * Finds the CloudWatch mute rules that currently silence a stack's alarms. They need a separate
@@ -35,7 +35,7 @@ record MuteRules(AwsAccount account) {
    * @param alarms the alarms' CloudWatch names, by the short names shown to the user, such as
    *     TooOldAlarm
    */
-  List<Finding> check(Map<String, String> alarms) {
+  List<StackFinding> check(Map<String, String> alarms) {
     try {
       return account.call(
           CloudWatchClient.builder(),
@@ -44,7 +44,7 @@ record MuteRules(AwsAccount account) {
     } catch (ExplainedException failure) {
       return hasNoMuteRules(failure)
           ? List.of()
-          : List.of(Finding.unchecked(CHECK, "a mute rule silences the alarms", failure));
+          : List.of(StackFinding.unchecked(CHECK, "a mute rule silences the alarms", failure));
     }
   }
 
@@ -54,10 +54,10 @@ record MuteRules(AwsAccount account) {
    */
   private static boolean hasNoMuteRules(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
-        && UNKNOWN_REQUEST.matcher(new AwsAnswer(error).describe()).find();
+        && UNKNOWN_REQUEST.matcher(new AwsErrorResponse(error).describe()).find();
   }
 
-  private List<Finding> find(CloudWatchClient cloudWatch, Map<String, String> alarms) {
+  private List<StackFinding> find(CloudWatchClient cloudWatch, Map<String, String> alarms) {
     Map<String, List<String>> titlesByRule = new TreeMap<>();
     alarms.forEach((title, name) -> {
       for (AlarmMuteRuleSummary rule : activeRules(cloudWatch, name)) {
@@ -66,7 +66,7 @@ record MuteRules(AwsAccount account) {
     });
     return titlesByRule.entrySet().stream()
         .map(rule ->
-            new Finding(
+            new StackFinding(
                 Result.FAILED,
                 CHECK,
                 "The mute rule %s suppresses alerts from %s. Wait until its mute window ends, or remove these alarms from the rule."

@@ -15,17 +15,17 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.Schedule;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
-import vaultsnapshot.stack.status.Problem.Severity;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.status.HealthProblem.Severity;
 
 /**
  * Checks the stack's schedules for backups, age checks and audits. It reads the EventBridge rules
  * rather than the stack's parameters, because people change the rules outside CloudFormation.
  */
 record ScheduleStatus(BackupStack stack) {
-  static final String RULE = "AWS::Events::Rule";
-  static final String BACKUP = "SnapshotFunctionBackup";
+  static final String RULE_RESOURCE_TYPE = "AWS::Events::Rule";
+  static final String BACKUP_RULE_ID = "SnapshotFunctionBackup";
 
   /**
    * The names to show for the audit function's two EventBridge rules, by their logical IDs. A stack
@@ -41,9 +41,11 @@ record ScheduleStatus(BackupStack stack) {
 
   Health read() throws ExplainedException {
     Health backups =
-        stack.hasSchedule() ? backupRule(stack.resource(RULE, BACKUP)) : Health.good("your own");
-    List<Problem> problems = new ArrayList<>(backups.problems());
-    Map<String, String> names = stack.resources(RULE);
+        stack.hasSchedule()
+            ? backupRule(stack.resource(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
+            : Health.good("your own");
+    List<HealthProblem> problems = new ArrayList<>(backups.problems());
+    Map<String, String> names = stack.resources(RULE_RESOURCE_TYPE);
     for (Map.Entry<String, String> other : OTHERS.entrySet()) {
       String name = names.get(other.getKey());
       if (name != null) {
@@ -87,7 +89,7 @@ record ScheduleStatus(BackupStack stack) {
         schedule.describe(),
         Optional.empty(),
         List.of(),
-        List.of(new Finding(Result.NOTE, "schedule", drift)));
+        List.of(new StackFinding(Result.NOTE, "schedule", drift)));
   }
 
   /**

@@ -11,7 +11,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /**
  * The stacks that the {@code status} command reports on.
@@ -30,13 +30,13 @@ public record StackSearch(
    */
   public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
       throws ExplainedException {
-    Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
-    for (SamConfig config : finder.allWithStackName()) {
-      AwsAccount account = AwsAccount.of(finder.aws(), config);
+    Map<AwsAccount, List<SamEnvironment>> accounts = new LinkedHashMap<>();
+    for (SamEnvironment environment : finder.allWithStackName()) {
+      AwsAccount account = AwsAccount.of(finder.aws(), environment);
       // If --region selects another Region than this environment's, skip the environment, so that
       // its stack isn't reported as missing.
-      if (config.setting("region").orElse(account.region()).equals(account.region())) {
-        accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(config);
+      if (environment.setting("region").orElse(account.region()).equals(account.region())) {
+        accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(environment);
       }
     }
     List<String> configured = accounts.keySet().stream().map(AwsAccount::region).toList();
@@ -47,13 +47,13 @@ public record StackSearch(
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<ClusterStatus> missing = new ArrayList<>();
-    for (Map.Entry<AwsAccount, List<SamConfig>> account : accounts.entrySet()) {
+    for (Map.Entry<AwsAccount, List<SamEnvironment>> account : accounts.entrySet()) {
       List<BackupStack> found = BackupStack.findAll(account.getKey());
       found.forEach(stack -> stacks.putIfAbsent(stack.cluster() + " " + stack.id(), stack));
-      for (SamConfig config : account.getValue()) {
-        String name = config.stackName().orElseThrow();
+      for (SamEnvironment environment : account.getValue()) {
+        String name = environment.stackName().orElseThrow();
         if (found.stream().noneMatch(stack -> stack.name().equals(name))) {
-          missing.add(withoutStack(config, name, account.getKey()));
+          missing.add(withoutStack(environment, name, account.getKey()));
         }
       }
     }
@@ -63,10 +63,10 @@ public record StackSearch(
         accounts.keySet().stream().map(AwsAccount::region).distinct().toList());
   }
 
-  private static ClusterStatus withoutStack(SamConfig config, String name, AwsAccount account)
-      throws InvalidInputException {
+  private static ClusterStatus withoutStack(
+      SamEnvironment environment, String name, AwsAccount account) throws InvalidInputException {
     return ClusterStatus.unknown(
-        config.cluster(),
+        environment.cluster(),
         name,
         account.region(),
         new ExplainedException(
@@ -74,8 +74,8 @@ public record StackSearch(
                 .formatted(
                     name,
                     account.region(),
-                    config.environment(),
-                    config.file(),
+                    environment.environmentName(),
+                    environment.file(),
                     BackupStack.retainedBucketAdvice(account))));
   }
 }

@@ -12,7 +12,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
-import vaultsnapshot.stack.status.Problem.Severity;
+import vaultsnapshot.stack.status.HealthProblem.Severity;
 
 /**
  * Reads the backup status of the cluster that a stack backs up. It changes nothing.
@@ -39,7 +39,7 @@ public record StatusReader(
   }
 
   private ClusterStatus readColumns() throws ExplainedException, InterruptedException {
-    stack.requireFunction();
+    stack.requireUsable();
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {
       Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT));
@@ -61,7 +61,7 @@ public record StatusReader(
           backupLog.addTo(lastBackup),
           Health.read(new ScheduleStatus(stack)::read),
           auditLog.addTo(lastAudit),
-          Health.read(stored::copy),
+          Health.read(stored::replication),
           Health.read(this::restoreTest),
           alarms,
           Stream.concat(stack.rollbackAdvice().stream(), sharedMetrics().stream()).toList());
@@ -100,7 +100,7 @@ public record StatusReader(
               "failed",
               Severity.WARNING,
               "The last restore test failed. Read the output of your last 'vault-snapshot open --record' run, fix the cause, and run the test again.")
-          .at(time);
+          .withTime(time);
     }
     if (maxAge.isPresent() && time.plus(maxAge.get()).isBefore(now)) {
       return Health.bad(
@@ -108,8 +108,8 @@ public record StatusReader(
               Severity.WARNING,
               "The last restore test is older than RestoreTestDays (%d). Check that your scheduled restore test job still runs (see docs/operate/restore-test.md)."
                   .formatted(maxAge.get().toDays()))
-          .at(time);
+          .withTime(time);
     }
-    return Health.good("passed").at(time);
+    return Health.good("passed").withTime(time);
   }
 }

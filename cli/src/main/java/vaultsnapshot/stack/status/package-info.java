@@ -1,7 +1,7 @@
 /**
  * Reads whether a stack's backups are healthy, now and in the past. Does no terminal I/O. Start
- * reading at {@code StatusReader}, which returns a {@code ClusterStatus}. {@code History} has the
- * past days.
+ * reading at {@code StatusReader}, which returns a {@code ClusterStatus}. {@code HealthHistory} has
+ * the past days.
  */
 @NullMarked
 package vaultsnapshot.stack.status;

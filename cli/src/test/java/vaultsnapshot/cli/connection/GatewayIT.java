@@ -30,7 +30,7 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
@@ -114,7 +114,8 @@ final class GatewayIT {
   @Test
   void redirectOfAStandbyKeepsThePath() throws Exception {
     variables.put("VAULT_ADDR", GATEWAY.address("/any").toString());
-    VaultSettings settings = VaultVariables.settings(new Environment(variables, new Problems()));
+    VaultSettings settings =
+        VaultVariables.settings(new Environment(variables, new InputProblems()));
     try (VaultClient vault = new VaultClient(settings, Instant.now().plusSeconds(60))) {
       VaultSession session =
           vault.login(
@@ -282,7 +283,7 @@ final class GatewayIT {
             .secretsManager()
             .getSecretValue(get -> get.secretId(stack))
             .secretString();
-    assertThat(ClusterSecret.read(secret, key -> key, new Problems()).headers().byName())
+    assertThat(ClusterSecret.read(secret, key -> key, new InputProblems()).headers().byName())
         .isEqualTo(agrees ? Map.of(HEADER, new Secret(PASSWORD)) : Map.of());
     assertThat(Files.readString(file))
         .contains("\"VaultAddr=" + GATEWAY.address("/vault") + "\"")

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.errors.ConnectionHelp;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
@@ -317,7 +317,7 @@ final class SameAsVaultIT {
             text(client, "certificate"),
             "client_key",
             text(client, "private_key"));
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     ClusterSecret secret = ClusterSecret.read(json.toString(), key -> key, problems);
     problems.throwIfAny("secret");
     try (VaultClient vault =
@@ -330,7 +330,7 @@ final class SameAsVaultIT {
   private static void assertOnlyTheTableNamesACause(String error, String observed, String cause)
       throws IOException {
     assertThat(error)
-        .contains(observed, ConnectionHelp.SEE_TABLE)
+        .contains(observed, ConnectionHelp.SEE_TROUBLESHOOTING)
         .doesNotContain("ca_cert", "client_cert", "login page", "api_addr", "no error message");
     assertThat(Files.readAllLines(Repository.file("docs/recover/network.md")))
         .anyMatch(row -> row.startsWith("|") && row.contains(observed) && row.contains(cause));

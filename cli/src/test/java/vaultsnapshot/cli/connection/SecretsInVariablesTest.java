@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Settings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SharedCertificates;
@@ -86,9 +86,9 @@ final class SecretsInVariablesTest {
         assertThat(cli.run(List.of(), command.split(" "))).isNotZero();
         assertThat(cli.out() + cli.err()).doesNotContainIgnoringCase(part);
       }
-      Problems ofFunction = new Problems();
+      InputProblems ofFunction = new InputProblems();
       Settings.read(new Environment(variables, ofFunction));
-      assertThat(ofFunction.found().toString()).doesNotContainIgnoringCase(part);
+      assertThat(ofFunction.all().toString()).doesNotContainIgnoringCase(part);
     });
   }
 }

@@ -26,7 +26,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.Settings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -99,9 +99,9 @@ final class VaultVariablesTest {
     Path file = Files.writeString(folder.resolve("ca.pem"), new LocalCa().pem(), UTF_16);
     Map<String, String> variables =
         Map.of("VAULT_ADDR", "https://vault.example.com", "VAULT_CACERT", file.toString());
-    Environment environment = new Environment(variables, new Problems());
+    Environment environment = new Environment(variables, new InputProblems());
     assertThat(VaultVariables.settings(environment).caCertificates()).hasSize(1);
-    assertThat(environment.problems().found()).isEmpty();
+    assertThat(environment.problems().all()).isEmpty();
   }
 
   @Test
@@ -252,7 +252,8 @@ final class VaultVariablesTest {
               "VAULT_TLS_SERVER_NAME",
               "localhost");
       assertThat(run(variables, "raft", "join", "https://leader:8200")).as(cli.err()).isZero();
-      JsonObject body = Json.object(FakeVault.body(node.requests(join).getFirst())).orElseThrow();
+      JsonObject body =
+          Json.parseObject(FakeVault.body(node.requests(join).getFirst())).orElseThrow();
       assertThat(body.get("leader_tls_servername").getAsString()).isEqualTo("localhost");
       assertThat(body.get("leader_ca_cert").getAsString())
           .isEqualToIgnoringNewLines(SharedCertificates.CA.pem());
@@ -284,13 +285,14 @@ final class VaultVariablesTest {
         Map.of("HOME", "/nonexistent", "https_proxy", "socks5://127.0.0.1:1080");
     List<String> warnings = new ArrayList<>();
     AwsProfileChoice aws = new AwsProfileChoice(variables);
-    aws.checkClock(InstantSource.system(), warnings::add);
+    aws.enableWarnings(InstantSource.system(), warnings::add);
 
     aws.session(Optional.empty(), "eu-west-1");
     aws.session(Optional.empty(), "eu-west-2");
 
     assertThat(warnings).singleElement().asString().contains("don't use the SOCKS proxy");
-    assertThat(Settings.readForCli(new Environment(variables, new Problems())).proxy().isSocks())
+    assertThat(
+            Settings.readForCli(new Environment(variables, new InputProblems())).proxy().isSocks())
         .isTrue();
   }
 
@@ -302,7 +304,7 @@ final class VaultVariablesTest {
             "HTTPS_PROXY", "proxy.example.com:3128",
             "NO_PROXY", "internal.example.com");
     ProxySettings proxy =
-        VaultVariables.settings(new Environment(variables, new Problems())).proxy();
+        VaultVariables.settings(new Environment(variables, new InputProblems())).proxy();
     assertThat(proxy.proxyFor(URI.create("https://vault.example.com")))
         .contains(URI.create("http://proxy.example.com:3128"));
     assertThat(proxy.proxyFor(URI.create("https://internal.example.com"))).isEmpty();
@@ -353,9 +355,9 @@ final class VaultVariablesTest {
   /** A function must not change its cluster because of a variable that it ignored before. */
   @Test
   void functionsIgnoreBaoVariables() {
-    Problems problems = new Problems();
+    InputProblems problems = new InputProblems();
     Settings.read(new Environment(Map.of("BAO_ADDR", bao), problems));
-    assertThat(problems.found()).anyMatch(problem -> problem.startsWith("VAULT_ADDR isn't set"));
+    assertThat(problems.all()).anyMatch(problem -> problem.startsWith("VAULT_ADDR isn't set"));
   }
 
   private int run(Map<String, String> variables, String... arguments) {

@@ -83,9 +83,9 @@ final class DiffCommandTest {
     TestCommandLine command = new TestCommandLine(Map.of());
 
     assertThat(command.run(OpenableSnapshots.shares(), "diff", cut, good.toString()))
-        .isEqualTo(ExitCode.DAMAGED);
+        .isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(command.run(OpenableSnapshots.shares(), "diff", good.toString(), cut))
-        .isEqualTo(ExitCode.DAMAGED);
+        .isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(command.err()).contains("ended early");
   }
 }

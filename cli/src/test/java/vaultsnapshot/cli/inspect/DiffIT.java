@@ -158,7 +158,7 @@ final class DiffIT {
   @Test
   @Tag("openbao-only")
   void jsonHasTheSameChanges() {
-    JsonObject json = Json.object(diff("13.snap", "15.snap", "--json").out()).orElseThrow();
+    JsonObject json = Json.parseObject(diff("13.snap", "15.snap", "--json").out()).orElseThrow();
 
     assertThat(Json.objects(json, "changes"))
         .hasSameSizeAs(allDamages())
@@ -238,7 +238,7 @@ final class DiffIT {
   @Test
   @Tag("openbao-only")
   void jsonOfTheHistoryHasTheChanges() {
-    JsonObject json = Json.object(diff("--since", "2025-12-24T15:00Z", "--json").out()).get();
+    JsonObject json = Json.parseObject(diff("--since", "2025-12-24T15:00Z", "--json").out()).get();
     assertThat(Json.objects(json, "intervals"))
         .singleElement()
         .satisfies(one -> assertThat(Json.objects(one, "changes")).hasSameSizeAs(damagesUntil15));
@@ -254,7 +254,7 @@ final class DiffIT {
 
     Result result = run(Map.of("CLUSTER_NAME", "damaged"), keys, "--since", "2025-12-24");
 
-    result.assertExitCode(ExitCode.DAMAGED);
+    result.assertExitCode(ExitCode.PROBLEM_FOUND);
     assertThat(result.err()).contains("Skipped damaged/20251224T140000Z.snap");
     assertThat(lines(result)).hasSize(2).contains(row(13, "15", allDamages()));
   }
@@ -359,7 +359,7 @@ final class DiffIT {
       while (reader.next("")) {
         if (Keyring.isEncrypted(reader.value()) && !reader.key().equals("core/keyring")) {
           byte[] content = snapshot.keyring().decrypt(reader.key(), reader.value());
-          Json.object(new String(content, StandardCharsets.UTF_8))
+          Json.parseObject(new String(content, StandardCharsets.UTF_8))
               .ifPresent(json -> collectSecrets("", json, secrets));
         }
       }

@@ -74,7 +74,7 @@ final class KvCommandTest {
   @Test
   void listPrintsJson() {
     cli.run(KEYS, "kv", "list", "--snapshot", FILE, "--json");
-    assertThat(Json.objects(Json.object(cli.out()).orElseThrow(), "secrets"))
+    assertThat(Json.objects(Json.parseObject(cli.out()).orElseThrow(), "secrets"))
         .hasSizeGreaterThan(1)
         .anyMatch(secret ->
             secret
@@ -85,7 +85,7 @@ final class KvCommandTest {
   @Test
   void decryptPrintsJson() {
     cli.run(KEYS, "verify", FILE, "--decrypt", "--json");
-    assertThat(Json.object(cli.out()).orElseThrow().toString())
+    assertThat(Json.parseObject(cli.out()).orElseThrow().toString())
         .contains("\"passed\":true", "\"decrypted\":97", "\"checkedForForgery\":true");
   }
 
@@ -326,7 +326,7 @@ final class KvCommandTest {
     Path truncated =
         Files.write(folder.resolve("truncated.snap"), Arrays.copyOf(complete, complete.length - 9));
     assertThat(cli.run(List.of(), "kv", "get", "secret/app/db", "--snapshot", truncated.toString()))
-        .isEqualTo(ExitCode.DAMAGED);
+        .isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(cli.out()).isEmpty();
   }
 

@@ -31,7 +31,7 @@ final class UsageCommandTest {
         .anyMatch(line -> line.endsWith("own/settings of the cluster"));
 
     cli.run(keys, "usage", OpenableSnapshots.file("namespaces.snap").toString(), "--json");
-    JsonObject json = Json.object(cli.out()).orElseThrow();
+    JsonObject json = Json.parseObject(cli.out()).orElseThrow();
     assertThat(Json.objects(json, "parts")).hasSizeGreaterThan(10);
     assertThat(json.get("leases").toString())
         .matches(

@@ -145,7 +145,7 @@ final class CommandLineIT {
     s3().deleteObject(request -> request.bucket(bucket).key(deleted));
     for (String selection : List.of("newest", "--all")) {
       Result incomplete = cli.run("verify", selection);
-      incomplete.assertExitCode(ExitCode.DAMAGED);
+      incomplete.assertExitCode(ExitCode.PROBLEM_FOUND);
       assertThat(incomplete.out()).contains("BAD   " + deleted, "good  " + key);
     }
   }
@@ -159,7 +159,7 @@ final class CommandLineIT {
 
     Result moved = cli("new").run("verify");
 
-    assertThat(moved.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(moved.exitCode()).isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(moved.out() + moved.err())
         .contains("is intact, but was stored under old/")
         .doesNotContain("Don't restore");
@@ -189,7 +189,7 @@ final class CommandLineIT {
     flipBit(key);
 
     Result damaged = cli.run("verify", "--all");
-    assertThat(damaged.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(damaged.exitCode()).isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(damaged.out()).contains("BAD   " + key);
   }
 
@@ -451,7 +451,7 @@ final class CommandLineIT {
     Path truncated =
         Files.write(folder.resolve("truncated.snap"), Arrays.copyOf(bytes, bytes.length - 9));
     Result damaged = cli.run("verify", truncated.toString());
-    assertThat(damaged.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(damaged.exitCode()).isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(damaged.out()).contains("BAD", "ended early");
   }
 

@@ -138,7 +138,7 @@ final class ProductionJourneyIT {
 
   private String backUp() {
     JsonObject receipt =
-        Json.object(function.invoke("{}", Duration.ofMinutes(5)).successBody()).orElseThrow();
+        Json.parseObject(function.invoke("{}", Duration.ofMinutes(5)).successBody()).orElseThrow();
     return receipt.get("key").getAsString();
   }
 

@@ -27,7 +27,7 @@ final class PauseProgressTest {
       cluster.deny("GET sys/quotas/");
       DataApi api = DataApi.of(cluster.session(), "");
 
-      progress.cannotEndYet(Optional.empty(), catchIOException(() -> ClientPause.find(api)));
+      progress.onCannotEndYet(Optional.empty(), catchIOException(() -> ClientPause.find(api)));
     }
 
     assertThat(out.toString(UTF_8))
@@ -37,7 +37,7 @@ final class PauseProgressTest {
 
   @Test
   void lengthOfThePauseIsShownEveryTenSeconds() {
-    IntStream.range(0, 30).mapToObj(Duration::ofSeconds).forEach(progress::pausedFor);
+    IntStream.range(0, 30).mapToObj(Duration::ofSeconds).forEach(progress::onPausedFor);
 
     assertThat(out.toString(UTF_8).lines())
         .containsExactly(

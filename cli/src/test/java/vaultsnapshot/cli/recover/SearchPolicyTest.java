@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
-import vaultsnapshot.cli.recover.SearchPolicy.Declined;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
 import vaultsnapshot.cli.recover.SearchPolicy.Exhausted;
+import vaultsnapshot.cli.recover.SearchPolicy.OlderRequested;
 import vaultsnapshot.cli.recover.SearchPolicy.Planned;
 import vaultsnapshot.cli.recover.SearchPolicy.Result;
 import vaultsnapshot.cli.recover.SearchPolicy.Reviewed;
@@ -70,7 +70,7 @@ final class SearchPolicyTest {
     for (String event : events.split(", ", -1)) {
       Transition next = SearchPolicy.next(state, event(event), Modes.of(mode));
       next.remarks()
-          .forEach(remark -> steps.add((remark.hint() + " " + letters(remark.paths())).strip()));
+          .forEach(remark -> steps.add((remark.kind() + " " + letters(remark.paths())).strip()));
       state = next.state();
       steps.add(describe(next.step(), state));
     }
@@ -83,7 +83,7 @@ final class SearchPolicyTest {
       case FINISH -> state.isComplete() ? "success" : "failure";
       case REVIEW, REPEAT -> step.name();
       case ASK, SEARCH -> {
-        Search search = state.queue().getFirst();
+        Search search = state.pendingSearches().getFirst();
         yield "%s %s %s %d"
             .formatted(step, search.reason(), letters(search.paths()), search.start());
       }
@@ -96,7 +96,7 @@ final class SearchPolicyTest {
     return switch (name) {
       case "plan" ->
           new Planned(text.contains("empty"), paths(text, "empty"), paths(text, "matching"), older);
-      case "o" -> new Declined(paths(text, "o"), older);
+      case "o" -> new OlderRequested(paths(text, "o"), older);
       case "yes", "no" -> new Answered(name.equals("yes"));
       case "exhausted" -> new Exhausted();
       default ->

@@ -19,11 +19,11 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.SlowLink;
@@ -55,9 +55,10 @@ final class BalancedRestoreIT {
               vault, vault.findActiveNode(), VaultToken.given(new Secret(production.adminToken())));
       byte[] snapshot = Files.readAllBytes(production.admin().snapshot(folder.resolve("a.snap")));
       production.admin().post("apps/later", Json.of("a", "b"));
-      Link link = Link.measure(session, snapshot.length, InstantSource.system());
+      NetworkSpeed network = NetworkSpeed.measure(session, snapshot.length, InstantSource.system());
       Restore restore =
-          new Restore(session, TargetCluster.read(session), link, _ -> {}, Polling.REAL_TIME);
+          new Restore(
+              session, TargetCluster.read(session), network, _ -> {}, PollingClock.REAL_TIME);
       AtomicInteger uploads = new AtomicInteger();
 
       restore.apply(
@@ -72,7 +73,7 @@ final class BalancedRestoreIT {
           () -> {});
 
       assertThat(uploads).hasValueGreaterThan(1);
-      assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+      assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
       assertThat(production.admin().statusOf("apps/later")).contains(404);
     }
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
@@ -39,12 +39,13 @@ final class NextStepsTest {
         new LeaseChanges(List.of(), List.of(), Collections.nCopies(count, token), List.of());
     RevocationTexts texts =
         new RevocationTexts(
-            Comparisons.of(ClusterComparison.Source.TARGET, "awskms", false).target(),
+            Comparisons.of(ClusterComparison.SourceRelation.TARGET, "awskms", false).target(),
             CommandRenderer.plain());
 
     String steps =
         NextSteps.numbered(
-            texts.revived(Optional.of(changes), listsAll ? Folding.NONE : new Folding(0)));
+            texts.revokeRevivedTokens(
+                Optional.of(changes), listsAll ? ListLimit.NONE : new ListLimit(0)));
 
     assertThat(steps).contains("valid again", token.path());
     assertThat(steps.lines().filter(line -> line.endsWith(token.id()))).hasSize(commands);
@@ -54,7 +55,7 @@ final class NextStepsTest {
   void clientsGetCredentialsBeforeTheyRestart() {
     String lockout = ClientTexts.lockout("vault", CommandRenderer.plain());
 
-    assertThat(NextSteps.numbered(ClientTexts.steps(Optional.empty(), lockout, Folding.NONE)))
+    assertThat(NextSteps.numbered(ClientTexts.steps(Optional.empty(), lockout, ListLimit.NONE)))
         .containsSubsequence(
             "\n1. Stop the clients", "\n2. Give new credentials", "\n3. Restart Vault's clients");
   }

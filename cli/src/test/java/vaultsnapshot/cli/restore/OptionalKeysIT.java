@@ -71,7 +71,8 @@ final class OptionalKeysIT {
     String file = forged.writeTo(folder.resolve("forged.snap")).toString();
     TestCommandLine cli = TestCommandLine.onTerminal(operator.variables());
 
-    assertThat(cli.run(operator.keys(), "restore", file, "--dry-run")).isEqualTo(ExitCode.DAMAGED);
+    assertThat(cli.run(operator.keys(), "restore", file, "--dry-run"))
+        .isEqualTo(ExitCode.PROBLEM_FOUND);
     assertThat(cli.err()).contains("was changed after the cluster wrote it");
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -57,7 +57,7 @@ final class RateLimitIT {
 
   private VaultClient connect() {
     return new VaultClient(
-        VaultVariables.settings(new Environment(operator.variables(), new Problems())),
+        VaultVariables.settings(new Environment(operator.variables(), new InputProblems())),
         Instant.now().plus(Duration.ofMinutes(5)));
   }
 
@@ -86,7 +86,8 @@ final class RateLimitIT {
               VaultToken.given(new Secret(CLUSTER.keys().rootToken())));
 
       for (int i = 0; i < 2; i++) {
-        assertThat(MountCheck.ofAll(session, false)).isEqualTo(new MountCheck(Map.of(), List.of()));
+        assertThat(MountCheck.checkAll(session, false))
+            .isEqualTo(new MountCheck(Map.of(), List.of()));
       }
     }
   }
@@ -105,7 +106,7 @@ final class RateLimitIT {
 
     result.assertExitCode(0);
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
-    assertThat(result.err().contains(StageTexts.UNGUARDED))
+    assertThat(result.err().contains(StageTexts.NO_DEADLOCK_GUARD))
         .isEqualTo(Product.chosen() == Product.VAULT);
     deleteQuota();
     assertThat(admin.statusOf(uploads)).hasValue(404);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -196,7 +196,10 @@ final class RewrittenRestoreIT {
       BaoApi admin = target.admin();
       new BaoSetup(admin).kv("present").write("data", VALUE);
       for (String step :
-          List.of("Backed up", StageTexts.stage(Stage.SENDING), StageTexts.stage(Stage.APPLYING))) {
+          List.of(
+              "Backed up",
+              StageTexts.describeStage(RestoreStage.SENDING),
+              StageTexts.describeStage(RestoreStage.APPLYING))) {
         CommandLineProcess.Running command =
             cli(target, Map.of())
                 .start(
@@ -218,7 +221,7 @@ final class RewrittenRestoreIT {
                 node.unseal(target.keys());
               }
               // A node that has accepted the snapshot can serve its old data for a moment longer.
-              boolean accepted = step.equals(StageTexts.stage(Stage.APPLYING));
+              boolean accepted = step.equals(StageTexts.describeStage(RestoreStage.APPLYING));
               return node.isUnsealed()
                   && (hasNewData(admin) ? !hasOldData(admin) : !accepted && hasOldData(admin));
             });

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -200,7 +200,7 @@ final class UpgradeRollbackIT {
     /** The command would wait ten minutes for an active node. */
     private static String restoreUntilCtrlC(String snapshot) {
       TestCommandLine cli = new TestCommandLine(vault.variables());
-      cli.when(Stage.APPLYING, Thread.currentThread()::interrupt);
+      cli.when(RestoreStage.APPLYING, Thread.currentThread()::interrupt);
       try {
         return restore(cli, snapshot, "--no-backup").err();
       } finally {

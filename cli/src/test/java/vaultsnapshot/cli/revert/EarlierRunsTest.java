@@ -39,7 +39,7 @@ final class EarlierRunsTest {
 
   private List<String> adviceFor(String text, Optional<Path> from) throws IOException {
     Files.writeString(Files.createDirectories(runs.resolve("run")).resolve("revert.txt"), text);
-    return EarlierRuns.between(
+    return EarlierRuns.remindersBetween(
         runs,
         new EarlierRuns.Period("ours", NOON, NOON.plusSeconds(3600), from, selection),
         /* withCommands= */ true);

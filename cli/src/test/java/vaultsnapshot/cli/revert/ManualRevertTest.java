@@ -115,7 +115,7 @@ final class ManualRevertTest {
     String path = "sys/policies/acl/p";
     String text = "# \"deny\"\npath \"a\" { capabilities = [\"%s\"] }".formatted(capability);
 
-    assertThat(afterCreating(path, true, new FieldDiff.Document("policy", "", text)))
+    assertThat(afterCreating(path, true, new FieldDiff.PolicyDocument("policy", "", text)))
         .endsWith((mayDeny ? MAY_DENY : REVIEW) + path);
   }
 
@@ -129,7 +129,7 @@ final class ManualRevertTest {
     return String.join(
         "\n",
         new ManualRevert(report, Optional.of(new SnapshotMounts(source)))
-            .after(sent, isConfirmed ? sent : Set.of(), Optional.empty())
+            .instructionsForSentWrites(sent, isConfirmed ? sent : Set.of(), Optional.empty())
             .forFile());
   }
 }

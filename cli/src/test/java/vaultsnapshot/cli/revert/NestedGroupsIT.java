@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -61,7 +61,7 @@ final class NestedGroupsIT {
     assertThat(revert.changes()).containsEntry(GROUPS + "team", "update");
     assertThat(revert.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + "team");
     assertThat(revert.notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + "team")));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(GROUPS + "team")));
     assertThat(mayRead("ann")).isTrue();
   }
 
@@ -109,7 +109,7 @@ final class NestedGroupsIT {
 
     assertThat(mayRead(name)).isTrue();
     assertThat(revert.notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(policy)));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(policy)));
   }
 
   @Test
@@ -127,14 +127,14 @@ final class NestedGroupsIT {
         mistake(snapshot, created[0], created[1], created[2], other).asJsonDryRun();
 
     assertThat(JsonPlan.of(vault.paste(command), 0).notices())
-        .anyMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN) && note.paths().size() == 3);
+        .anyMatch(note -> note.is(PlanNotice.CREATED_ACCESS_MAY_WIDEN) && note.paths().size() == 3);
 
     vault.delete(created);
     JsonPlan revert = JsonPlan.of(vault.paste(command), 0);
 
     assertThat(revert.changes()).containsOnlyKeys(other);
     assertThat(revert.skipped(Skip.Category.ADDED)).isEmpty();
-    assertThat(revert.notices()).noneMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+    assertThat(revert.notices()).noneMatch(note -> note.is(PlanNotice.CREATED_ACCESS_MAY_WIDEN));
   }
 
   @Test
@@ -153,7 +153,7 @@ final class NestedGroupsIT {
     vault.write(login, "{'password':'p'}");
 
     assertThat(revert(command, 0).notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(login)));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(login)));
   }
 
   @Test
@@ -166,7 +166,7 @@ final class NestedGroupsIT {
 
     JsonPlan revert = revert(mistake(snapshot, POLICIES + "idle", "secret/notes"), 0);
 
-    assertThat(revert.notices()).noneMatch(note -> note.is(Notice.CREATED_ACCESS_MAY_WIDEN));
+    assertThat(revert.notices()).noneMatch(note -> note.is(PlanNotice.CREATED_ACCESS_MAY_WIDEN));
   }
 
   @Test
@@ -230,7 +230,7 @@ final class NestedGroupsIT {
     assertThat(vault.paste(command, "--dry-run").assertExitCode(3).output())
         .contains("loses this group's deny rules");
     assertThat(revert(command, 3).notes(GROUPS + "contractors"))
-        .contains(Problem.ID_IN_USE.about(new FullPath(GROUPS + "agency")));
+        .contains(ItemProblem.ID_IN_USE.noteAbout(new FullPath(GROUPS + "agency")));
     assertThat(mayRead("dave")).isFalse();
 
     vault.delete(GROUPS + "agency");
@@ -251,7 +251,7 @@ final class NestedGroupsIT {
     vault.write(GROUPS + "audit", "{'metadata':{'edited':'later'}}");
 
     assertThat(revert(command, 3).notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + "audit")));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(GROUPS + "audit")));
   }
 
   @Test
@@ -277,7 +277,7 @@ final class NestedGroupsIT {
     JsonPlan plan = JsonPlan.of(revert, 0);
     assertThat(plan.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + group);
     assertThat(plan.notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(GROUPS + group)));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(GROUPS + group)));
   }
 
   @Test

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -288,7 +288,7 @@ final class RevertIT {
     vault.delete("auth/userpass/users/bob");
     TestCommandLine cli = new TestCommandLine(variables);
     List<String> early = new ArrayList<>();
-    cli.when(Stage.SENDING, () -> early.add(instructions()));
+    cli.when(RestoreStage.SENDING, () -> early.add(instructions()));
     Result run =
         overwrite(cli, "auth/userpass/users/ann auth/userpass/users/bob --old-credentials --json");
 
@@ -999,7 +999,8 @@ final class RevertIT {
   /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */
   private String pathsOfRun(String path) throws IOException {
     return "--paths="
-        + Files.writeString(home.resolve("paths"), "~ " + path + RevertSelection.MARK);
+        + Files.writeString(
+            home.resolve("paths"), "~ " + path + RevertSelection.REVERT_LINE_SUFFIX);
   }
 
   @Test

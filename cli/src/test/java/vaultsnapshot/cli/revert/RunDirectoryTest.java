@@ -12,7 +12,7 @@ final class RunDirectoryTest {
   @Test
   void snapshotStopsBeforeItExceedsItsRoom() throws IOException {
     ByteArrayOutputStream disk = new ByteArrayOutputStream();
-    try (OutputStream file = RunDirectory.limited(disk, 10)) {
+    try (OutputStream file = RunDirectory.limitSize(disk, 10)) {
       file.write(new byte[10]);
       assertThatThrownBy(() -> file.write(new byte[1]))
           .hasMessageContaining("nearly fill the disk");

@@ -19,7 +19,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.Audit;
@@ -146,7 +146,8 @@ final class SpareKeyIT {
             "prod",
             "RETENTION_DAYS",
             "2,14,60,400");
-    StorageSettings settings = StorageSettings.read(new Environment(variables, new Problems()));
+    StorageSettings settings =
+        StorageSettings.read(new Environment(variables, new InputProblems()));
     Bucket bucket = new Bucket(LocalAws.shared().s3(), settings, Instant.now().plusSeconds(120));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), InstantSource.system());
     return new Audit(new SnapshotCatalog(bucket), Optional.empty(), log, InstantSource.system())

@@ -113,7 +113,7 @@ final class AlteredSnapshotsIT {
     Result refused = script(targetOf(command), command);
 
     assertThat(refused.err()).contains("was changed after the cluster wrote it");
-    assertStopped(refused, ExitCode.DAMAGED);
+    assertStopped(refused, ExitCode.PROBLEM_FOUND);
   }
 
   @Test
@@ -122,11 +122,11 @@ final class AlteredSnapshotsIT {
     forged
         .records()
         .compute(
-            SealedSnapshot.ROOT_KEY,
+            SealedSnapshot.ROOT_KEY_ENTRY,
             (_, value) -> new SealedMessage(value).withContent(new byte[48], new byte[32]).bytes());
     upload(forged.writeTo(folder.resolve("root-key.snap")));
 
-    assertStopped(script(empty, "restore newest --new-cluster" + CONFIRM), ExitCode.DAMAGED);
+    assertStopped(script(empty, "restore newest --new-cluster" + CONFIRM), ExitCode.PROBLEM_FOUND);
   }
 
   @Test

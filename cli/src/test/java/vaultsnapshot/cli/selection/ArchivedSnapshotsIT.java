@@ -62,7 +62,7 @@ final class ArchivedSnapshotsIT {
     put(between, "snapshot.snap", "DEEP_ARCHIVE");
     Result incomplete =
         cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24", "--json");
-    assertThat(Json.texts(Json.object(incomplete.out()).orElseThrow(), "leftOut"))
+    assertThat(Json.texts(Json.parseObject(incomplete.out()).orElseThrow(), "leftOut"))
         .containsExactly(between);
     assertThat(incomplete.err().lines())
         .last()

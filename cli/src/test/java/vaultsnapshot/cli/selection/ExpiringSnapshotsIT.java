@@ -138,7 +138,7 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
     "KMS.NotFoundException, A deleted key can't be recovered"
   })
   void listMarksASnapshotWithARetiredKey(String code, String advice) {
-    bucket.withoutKey("prod/" + monthly.stamp() + ".*", code);
+    bucket.withoutKey("prod/" + monthly.formatTime() + ".*", code);
 
     Result result = cli(0, "list");
 
@@ -169,7 +169,8 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
     bucket.withoutKey(newest.key(), "KMS.KMSInvalidStateException");
     showAsDeleted(Map.of(monthly, now));
     assertThat(
-            Json.texts(Json.object(cli(3, "list", "--json").out()).orElseThrow(), "deletedEarly"))
+            Json.texts(
+                Json.parseObject(cli(3, "list", "--json").out()).orElseThrow(), "deletedEarly"))
         .containsExactly(monthly.key());
   }
 
@@ -205,7 +206,8 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
     Instant midnight = expired.scheduledAt().truncatedTo(ChronoUnit.DAYS);
     showAsDeleted(Map.of(expired, midnight.plus(afterFirstMidnight)));
     assertThat(
-            Json.texts(Json.object(cli(0, "list", "--json").out()).orElseThrow(), "deletedEarly"))
+            Json.texts(
+                Json.parseObject(cli(0, "list", "--json").out()).orElseThrow(), "deletedEarly"))
         .hasSize(isEarly ? 1 : 0);
   }
 }

@@ -223,8 +223,8 @@ final class ExternalHistoryIT extends HistoryFixture {
     store("vault.snap", 5, 10);
     Path file = Path.of(history(), "vault.snap");
     CommandContext context = Contexts.silent(Map.of());
-    new CommandLine(context.history()).parseArgs("--history", history());
-    context.history().apply(context, List.of());
+    new CommandLine(context.historyOption()).parseArgs("--history", history());
+    context.historyOption().parse(context, List.of());
 
     assertThatThrownBy(
             () -> {
@@ -309,8 +309,8 @@ final class ExternalHistoryIT extends HistoryFixture {
       store(hour + ".snap", dated(small, ago(hour)), now);
     }
     CommandContext context = Contexts.silent(Map.of());
-    new CommandLine(context.history()).parseArgs("--history", history());
-    context.history().apply(context, List.of());
+    new CommandLine(context.historyOption()).parseArgs("--history", history());
+    context.historyOption().parse(context, List.of());
 
     OlderSnapshots older =
         OlderSnapshots.before(context, SnapshotHistory.open(context), history() + "1.snap")
@@ -324,7 +324,7 @@ final class ExternalHistoryIT extends HistoryFixture {
   void withoutTheOptionEachEmptyAnswerCountsTheOtherSnapshots() throws IOException {
     byte[] snapshot = OpenableSnapshots.read("snapshot.snap");
     for (int hour = 1; hour <= 2; hour++) {
-      store(SnapshotName.stamp(ago(hour)) + ".snap", snapshot, ago(hour));
+      store(SnapshotName.formatTime(ago(hour)) + ".snap", snapshot, ago(hour));
       store("raft-" + hour + ".snap", snapshot, ago(hour + 5));
     }
     variables.putAll(Map.of("SNAPSHOT_BUCKET", "backups", "CLUSTER_NAME", "vault"));
@@ -350,7 +350,7 @@ final class ExternalHistoryIT extends HistoryFixture {
 
   @Test
   void withoutTheOptionNewestWarnsAboutNewerSnapshotsOfAnotherTool() throws IOException {
-    String own = SnapshotName.stamp(ago(5)) + ".snap";
+    String own = SnapshotName.formatTime(ago(5)) + ".snap";
     store(own, 5, 10);
     store("raft.snap", 1, 20);
     variables.putAll(Map.of("SNAPSHOT_BUCKET", "backups", "PATH", System.getenv("PATH")));

@@ -225,7 +225,7 @@ final class HistoryIT {
         0,
         List.of(),
         List.of("recover", "secret/" + own, "--history", relative, "--out", plan.toString()));
-    JsonObject saved = Json.object(Files.readString(plan)).orElseThrow();
+    JsonObject saved = Json.parseObject(Files.readString(plan)).orElseThrow();
     assertThat(saved.toString())
         .contains("\"" + location + "\"", Sha256.hex(Files.readAllBytes(Path.of(location))));
     assertThat(saved.get("request").toString()).doesNotContain("history");

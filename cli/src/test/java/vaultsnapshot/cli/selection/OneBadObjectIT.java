@@ -115,7 +115,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
       case DENIED -> bucket.refusing(Integer.MAX_VALUE, requests, 403, "AccessDenied");
       case ARCHIVED -> bucket.archive(name.key());
       case KEYLESS ->
-          bucket.withoutKey("prod/" + name.stamp() + ".*", "KMS.KMSInvalidStateException");
+          bucket.withoutKey("prod/" + name.formatTime() + ".*", "KMS.KMSInvalidStateException");
       case GONE -> bucket.before(requests, () -> bucket.delete(name.key()));
     }
   }
@@ -146,7 +146,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
     if (isNewest && command.equals("list") && fault == Fault.GONE) {
       assertThat(result.out()).doesNotContain(bad.key());
     } else if (isNewest || exitCode != 0) {
-      assertThat(result.out() + result.err()).contains(bad.stamp(), fault.cause);
+      assertThat(result.out() + result.err()).contains(bad.formatTime(), fault.cause);
     }
     if (command.equals("verify --all")) {
       assertThat(result.out().lines().filter(line -> line.startsWith("good"))).hasSize(8);
@@ -167,7 +167,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
   @MethodSource("faults")
   void backupTagsTheOthers(Fault fault, boolean isNewest) throws Exception {
     inject(fault, isNewest ? newest : old);
-    new RetentionTagger(bucket.catalog()).tagDue();
+    new RetentionTagger(bucket.catalog()).tagExpired();
     assertThat(bucket.tags(expired.key())).containsEntry("retention", "hourly");
   }
 

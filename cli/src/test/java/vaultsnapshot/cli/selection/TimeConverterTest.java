@@ -39,12 +39,14 @@ final class TimeConverterTest {
               local.toInstant().toString(),
               local.toString(),
               SERVER_LOG.format(local))) {
-        assertThat(TimeConverter.timeOfDay(text)).as(text).contains(time);
+        assertThat(TimeConverter.parseDateTime(text)).as(text).contains(time);
         assertThat(TimeConverter.lacksZone(text)).as(text).isFalse();
       }
-      String stamp = new SnapshotName("a", time, Optional.empty()).stamp();
+      String stamp = new SnapshotName("a", time, Optional.empty()).formatTime();
       assertThat(converter.convert(stamp)).isEqualTo(time);
-      assertThat(SnapshotSelector.until(stamp)).as("a name selects only its snapshot").isEmpty();
+      assertThat(SnapshotSelector.parseCutoff(stamp))
+          .as("a name selects only its snapshot")
+          .isEmpty();
     }
   }
 
@@ -57,6 +59,6 @@ final class TimeConverterTest {
   @ParameterizedTest
   @ValueSource(strings = {"2026-12-24 13:23 CET", "2026-12-24 13:23+01:00 UTC", "2026-12-24-1323"})
   void unclearZoneIsNoTime(String text) {
-    assertThat(TimeConverter.endOf(text)).isEmpty();
+    assertThat(TimeConverter.parseUpperBound(text)).isEmpty();
   }
 }

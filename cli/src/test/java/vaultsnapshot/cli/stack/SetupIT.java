@@ -701,7 +701,8 @@ final class SetupIT {
   }
 
   private static JsonObject storedSecret(String name) {
-    return Json.object(secrets.getSecretValue(request -> request.secretId(name)).secretString())
+    return Json.parseObject(
+            secrets.getSecretValue(request -> request.secretId(name)).secretString())
         .orElseThrow();
   }
 

@@ -7,17 +7,18 @@ import org.junit.jupiter.api.Test;
 final class DialogTest {
   @Test
   void onlyACheckedKeyMayLeaveTheScreen() {
-    Dialog dialog = new Dialog();
-    dialog.keyIsChecked("");
-    dialog.keyIsChecked("arn:own");
+    OutputState outputState = new OutputState();
+    outputState.markKeyChecked("");
+    outputState.markKeyChecked("arn:own");
 
-    assertThat(dialog.kindOfKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
-    assertThat(dialog.kindOfKey("KMS key arn:forged/arn:own")).isEqualTo(TextKind.CONSEQUENCE);
+    assertThat(outputState.textKindForKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
+    assertThat(outputState.textKindForKey("KMS key arn:forged/arn:own"))
+        .isEqualTo(TextKind.CONSEQUENCE);
   }
 
   @Test
   void explanationsStayIfThePromptHasNoDetails() {
-    assertThat(Placement.COMPACT.withoutDetails().prints(TextKind.EXPLANATION)).isTrue();
+    assertThat(OutputMode.COMPACT.withoutDetails().prints(TextKind.EXPLANATION)).isTrue();
   }
 
   @Test

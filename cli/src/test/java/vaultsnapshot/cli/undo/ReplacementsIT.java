@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -100,7 +100,7 @@ final class ReplacementsIT {
     vault.write(secret, "{'data':{'a':'later'}}");
 
     JsonPlan refused = JsonPlan.of(vault.undo("--plan", file, "--json"), 3);
-    assertThat(refused.codes(type + "/")).contains(Problem.CHANGED_SINCE_SAVED);
+    assertThat(refused.codes(type + "/")).contains(ItemProblem.CHANGED_SINCE_SAVED);
     assertThat(vault.read(secret).toString()).contains("later");
   }
 
@@ -127,7 +127,7 @@ final class ReplacementsIT {
     JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json", "--dry-run"), 3);
 
     assertThat(plan.notes(change + "/"))
-        .containsExactly(MergeSkipReason.NEW_MOUNT_EDITED.about(key));
+        .containsExactly(MergeSkipReason.NEW_MOUNT_EDITED.noteAbout(key));
     assertThat(PrintedCommand.allIn(vault.undo(incident).assertExitCode(3).output()))
         .allMatch(command -> command.arguments().getFirst().equals("undo"))
         .isNotEmpty();
@@ -153,7 +153,7 @@ final class ReplacementsIT {
 
     JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json", "--dry-run"), 3);
     assertThat(plan.notes("brief/"))
-        .containsExactly(MergeSkipReason.NEW_KV_MOUNT_EDITED.about(new FullPath("brief/db")));
+        .containsExactly(MergeSkipReason.NEW_KV_MOUNT_EDITED.noteAbout(new FullPath("brief/db")));
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
@@ -81,7 +81,7 @@ final class RoutineWorkIT {
     undoWithoutConfirmation(routine[0], to, "--exclude", POLICY);
 
     assertThat(vault.undo(routine[0], to).assertExitCode(0).output())
-        .doesNotContain(PauseProgress.text(Stage.PAUSING));
+        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
 
     assertThat(vault.diff(to)).containsExactly("+ " + POLICY);
     assertThat(database.accepts("fixed", vault.read("database/static-creds/fixed", "password")))

@@ -84,7 +84,7 @@ final class TerraformIT {
 
     for (String mount : List.of("pay-kv", "pay-pki")) {
       assertThat(plan.notes(mount + "/"))
-          .contains(SideEffect.MOVES_MOUNT_ASIDE.about(new FullPath(mount + "-replaced/")));
+          .contains(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(new FullPath(mount + "-replaced/")));
     }
     assertAllIsAsBefore();
     teams.forEach(Team::assertEarlierTokenWorks);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -31,7 +31,7 @@ final class UndoAftereffectsIT {
   }
 
   private static void interruptAfterTheRestore(String[] incident) {
-    String accepted = PauseProgress.text(Stage.APPLYING);
+    String accepted = PauseProgress.text(RestoreStage.APPLYING);
     assertThat(vault.undoUntil(text -> text.contains(accepted), incident).exitCode()).isNotZero();
   }
 

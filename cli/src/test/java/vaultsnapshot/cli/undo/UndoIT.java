@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -214,7 +214,7 @@ final class UndoIT {
       for (Result result : List.of(ofTheRest, vault.recover(from, entity, "--json"))) {
         assertThat(JsonPlan.of(result, 3).notes(entity))
             .filteredOn(
-                note -> note.is(MergeSkipReason.ALIAS_TAKEN) || note.is(Problem.ALIAS_IN_USE))
+                note -> note.is(MergeSkipReason.ALIAS_TAKEN) || note.is(ItemProblem.ALIAS_IN_USE))
             .extracting(note -> note.paths().getLast().text())
             .containsOnly("auth/userpass/");
       }
@@ -227,7 +227,7 @@ final class UndoIT {
       assertThat(JsonPlan.of(ofTheRest, 3).codes(entity)).contains(MergeSkipReason.ALIAS_TAKEN);
       assertThat(ofTheRest.err()).doesNotContain("Undone.");
       assertThat(JsonPlan.of(vault.recover(from, entity, "--json"), 3).codes(entity))
-          .contains(Problem.ALIAS_IN_USE);
+          .contains(ItemProblem.ALIAS_IN_USE);
       assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
           .hasMessageContaining("403");
     }
@@ -278,7 +278,7 @@ final class UndoIT {
                 "--json");
 
     assertThat(JsonPlan.of(result, 0).notices())
-        .filteredOn(notice -> notice.is(Notice.NEWER_SNAPSHOT))
+        .filteredOn(notice -> notice.is(PlanNotice.NEWER_SNAPSHOT))
         .singleElement()
         .satisfies(notice -> {
           assertThat(notice.paths()).containsExactly(new FullPath("growing/"));

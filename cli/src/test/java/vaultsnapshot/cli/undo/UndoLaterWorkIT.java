@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -340,7 +340,7 @@ final class UndoLaterWorkIT {
       assertThat(
               JsonPlan.of(vault.recover(incident[0], config, "--overwrite", "--json"), 3)
                   .notes(config))
-          .contains(Problem.ACCOUNT_KEPT.note("username"));
+          .contains(ItemProblem.ACCOUNT_KEPT.note("username"));
       vault.write("database/reset/main", "{}");
 
       takeBackAnyway(result.err()).assertExitCode(0);
@@ -393,7 +393,7 @@ final class UndoLaterWorkIT {
     JsonPlan plan = JsonPlan.of(result, 0);
     assertThat(plan.flagged("access")).containsExactly(user);
     assertThat(plan.fields(user))
-        .contains(new FieldDiff.Members("token_policies", List.of("admin"), List.of("dev")));
+        .contains(new FieldDiff.Elements("token_policies", List.of("admin"), List.of("dev")));
     assertThat(plan.codes(user)).contains(MergeSkipReason.KEPT_CREDENTIALS);
     assertThat(result.err())
         .containsSubsequence("Undone.", "passwords or keys of 1 item weren't reverted");

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.clients.WritingClient;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -129,7 +129,7 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(result.err()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    assertThat(result.err()).containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING));
     client.assertNothingIsLost(vault.admin());
   }
 
@@ -146,9 +146,9 @@ final class UndoOnThreeNodesIT {
     assertThat(plan.fields(roles + "web")).contains(new FieldDiff.Value("token_ttl", "1m", "1h"));
     assertThat(plan.codes(group)).contains(SideEffect.ORIGINAL_ID);
     assertThat(plan.notes("pay/"))
-        .contains(SideEffect.MOVES_MOUNT_ASIDE.about(new FullPath("pay-replaced/")));
+        .contains(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(new FullPath("pay-replaced/")));
     assertThat(plan.notes("transit/keys/k"))
-        .contains(SideEffect.RENAMES_KEY.about(new FullPath("transit/keys/k-replaced")));
+        .contains(SideEffect.RENAMES_KEY.noteAbout(new FullPath("transit/keys/k-replaced")));
     assertThat(plan.changes())
         .containsEntry(roles + "mailer", "create")
         .containsEntry("pay/", "replace")
@@ -164,9 +164,11 @@ final class UndoOnThreeNodesIT {
   void resultListsWhatAnAttackerCouldStillUse() {
     assertThat(JsonPlan.of(result, 0).notices())
         .anyMatch(notice ->
-            notice.is(Notice.ADDED_SINCE) && notice.paths().contains(new FullPath("secret/added")))
-        .contains(Notice.CREDENTIALS_CHANGED_SINCE.about(new FullPath("auth/userpass/users/bob")))
-        .anyMatch(notice -> notice.is(Notice.ISSUED_SINCE));
+            notice.is(PlanNotice.ADDED_SINCE)
+                && notice.paths().contains(new FullPath("secret/added")))
+        .contains(
+            PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(new FullPath("auth/userpass/users/bob")))
+        .anyMatch(notice -> notice.is(PlanNotice.ISSUED_SINCE));
     assertThat(result.err()).contains("Undone.");
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -39,7 +39,7 @@ final class UndoUpgradeIT {
           .filteredOn(line -> !line.startsWith("+"))
           .containsExactly("- auth/userpass/users/ann");
       JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 0);
-      assertThat(plan.notices()).anyMatch(notice -> notice.is(Notice.SERVER_UPGRADED));
+      assertThat(plan.notices()).anyMatch(notice -> notice.is(PlanNotice.SERVER_UPGRADED));
       assertThat(plan.written()).containsExactly("auth/userpass/users/ann");
       assertThat(plan.json().toString()).doesNotContain("transit/", "response-wrapping");
 

@@ -31,22 +31,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {
-  private static final AccessGain ADMIN_HOLDERS = AccessGain.attaching(Set.of("admin"));
-  private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.widening(Set.of("admin"));
+  private static final AccessGain ADMIN_HOLDERS = AccessGain.ofAttached(Set.of("admin"));
+  private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.withWidened(Set.of("admin"));
 
   private final Map<String, PlannedChange> changes = new HashMap<>();
   private final List<String> sent = new ArrayList<>();
@@ -72,7 +72,7 @@ final class PlanRunnerTest {
             _ ->
                 Difference.MISSING.asChange(
                     new FullPath(path),
-                    Optional.of(AccessChange.PLAIN).filter(_ -> !path.startsWith("kv/")),
+                    Optional.of(AccessChange.WITHOUT_DETAILS).filter(_ -> !path.startsWith("kv/")),
                     false)));
   }
 
@@ -87,12 +87,12 @@ final class PlanRunnerTest {
 
   private Probe item(String path, Fault fault) {
     AtomicBoolean isSent = new AtomicBoolean();
-    Probe.Reading pending =
+    Probe.ItemState pending =
         new Probe.Pending(() -> {
           sent.add(path);
           isSent.set(true);
           switch (fault) {
-            case REJECTED, LOST_RESPONSE, HALF_DONE -> throw VaultException.temporary("503");
+            case REJECTED, LOST_RESPONSE, HALF_DONE -> throw VaultException.retryable("503");
             case FOLLOW_UP -> throw new FollowUpFailed("Unlock it.");
             case CTRL_C -> throw new InterruptedException();
             case NONE, IGNORED, UNREADABLE -> {}
@@ -115,7 +115,7 @@ final class PlanRunnerTest {
 
   private PlanRunner runner(WriteStep... steps) {
     return new PlanRunner(
-        plan(steps), new Polling(() -> now, time -> now = now.plus(time)), progress::add);
+        plan(steps), new PollingClock(() -> now, time -> now = now.plus(time)), progress::add);
   }
 
   private RunResult run(WriteStep... steps) throws Exception {
@@ -162,7 +162,9 @@ final class PlanRunnerTest {
   @Test
   void changeWithSeveralStepsIsShownAndCountedOnce() throws Exception {
     PlannedChange group =
-        Difference.MISSING.seeing("state").asChange(new FullPath("group"), Optional.empty(), false);
+        Difference.MISSING
+            .withLiveValuesHashed("state")
+            .asChange(new FullPath("group"), Optional.empty(), false);
     changes.put("group", group);
     WriteStep[] steps = {step(REVOKE, "group"), step(MEMBERS, "group")};
 
@@ -201,7 +203,7 @@ final class PlanRunnerTest {
     assertThat(sent).containsExactly("bob", "group", "kv/a", "kv/", "quota", "team/policy");
     assertThat(lines(result)).contains("group BLOCKED PARTLY_WRITTEN");
     assertThat(result.notices())
-        .containsExactly(Notice.ACCESS_CHANGES_BLOCKED.about(new FullPath("bob")));
+        .containsExactly(PlanNotice.ACCESS_CHANGES_BLOCKED.noteAbout(new FullPath("bob")));
   }
 
   @Test
@@ -209,7 +211,7 @@ final class PlanRunnerTest {
     changes.put(
         "db/role",
         Difference.of(Difference.State.DIFFERENT, List.of(SideEffect.ROTATES_PASSWORD.note()))
-            .asChange(new FullPath("db/role"), Optional.of(AccessChange.PLAIN), false));
+            .asChange(new FullPath("db/role"), Optional.of(AccessChange.WITHOUT_DETAILS), false));
 
     assertThat(
             lines(
@@ -238,39 +240,41 @@ final class PlanRunnerTest {
 
   @Test
   void ownAccessGoesLastIfNoGrantDependsOnIt() throws Exception {
-    WriteStep own = step(POLICIES, "admin").lockingOutIf(true, ADMIN_HOLDERS);
+    WriteStep own = step(POLICIES, "admin").withLockoutRiskIf(true, ADMIN_HOLDERS);
 
     run(
         own,
-        step(REVOKE, "early").granting(ADMIN_HOLDERS),
-        step(POLICIES, "web").lockingOutIf(false, ADMIN_HOLDERS),
-        step(ROLES, "team/role").granting(ADMIN_HOLDERS),
-        step(LOGINS, "ann").granting(AccessGain.attaching(Set.of("web"))));
+        step(REVOKE, "early").withGrants(ADMIN_HOLDERS),
+        step(POLICIES, "web").withLockoutRiskIf(false, ADMIN_HOLDERS),
+        step(ROLES, "team/role").withGrants(ADMIN_HOLDERS),
+        step(LOGINS, "ann").withGrants(AccessGain.ofAttached(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
     assertThat(plan(own).plan().notices())
-        .containsExactly(Notice.AFFECTS_OWN_TOKEN.about(new FullPath("admin")));
+        .containsExactly(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(new FullPath("admin")));
   }
 
   @Test
   void ownAccessStillPrecedesTheGrantsThatDependOnIt() throws Exception {
     run(
-        step(REVOKE, "membership").lockingOutIf(true, ADMIN_RIGHTS),
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
+        step(REVOKE, "membership").withLockoutRiskIf(true, ADMIN_RIGHTS),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(IDENTITIES, "entity"),
         step(MEMBERS, "group"),
-        step(ROLES, "role").granting(AccessGain.ANY_POLICY));
+        step(ROLES, "role").withGrants(AccessGain.ANY_POLICY));
 
     assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
   }
 
   @Test
   void ownGroupFollowsItsGainedPoliciesAndPrecedesItsLostOnes() throws Exception {
-    AccessGain opsRights = AccessGain.NONE.widening(Set.of("ops"));
+    AccessGain opsRights = AccessGain.NONE.withWidened(Set.of("ops"));
     run(
-        step(POLICIES, "ops").granting(opsRights),
-        step(Phase.OWN_GROUPS, "admins").granting(ADMIN_HOLDERS).lockingOutIf(true, opsRights),
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS),
+        step(POLICIES, "ops").withGrants(opsRights),
+        step(Phase.OWN_GROUPS, "admins")
+            .withGrants(ADMIN_HOLDERS)
+            .withLockoutRiskIf(true, opsRights),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS),
         step(IDENTITIES, "others"),
         step(REVOKE, "intruder"));
 
@@ -280,12 +284,12 @@ final class PlanRunnerTest {
   @Test
   void ownPolicyPrecedesADeniedWriteButNoRemovalOrMove() throws Exception {
     run(
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(POLICIES, "web"),
-        step(DATA, "pki/role").denied(),
-        step(MOVES, "kv/").denied(),
-        step(ROLE_POLICIES, "role").denied(),
-        step(REVOKE, "intruder").denied());
+        step(DATA, "pki/role").markedAsDenied(),
+        step(MOVES, "kv/").markedAsDenied(),
+        step(ROLE_POLICIES, "role").markedAsDenied(),
+        step(REVOKE, "intruder").markedAsDenied());
 
     assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
   }
@@ -293,8 +297,8 @@ final class PlanRunnerTest {
   @Test
   void deniedSecretDoesNotPutOwnPolicyBeforeOtherWrites() throws Exception {
     run(
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
-        step(DATA, "kv/a").denied(),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(DATA, "kv/a").markedAsDenied(),
         step(LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "admin", "kv/a");
@@ -310,10 +314,13 @@ final class PlanRunnerTest {
             Map.of("ann", Set.of("team"), "team", Set.of("admins")));
     WriteStep removal =
         step(REVOKE, "team")
-            .lockingOutIf(true, ADMIN_RIGHTS)
-            .withOwnChanges(List.of(new OwnChange("team", OwnChange.Kind.LEAVES_GROUP, "admins")));
+            .withLockoutRiskIf(true, ADMIN_RIGHTS)
+            .withOperatorChanges(
+                List.of(
+                    new OperatorAccessChange(
+                        "team", OperatorAccessChange.Kind.LEAVES_GROUP, "admins")));
     List<WriteStep> steps =
-        List.of(removal, step(IDENTITIES, "ann").lockingOutIf(true, AccessGain.NONE));
+        List.of(removal, step(IDENTITIES, "ann").withLockoutRiskIf(true, AccessGain.NONE));
 
     assertThat(sources.findLockout(steps)).contains(removal);
     assertThat(sources.findLockout(WriteOrder.of(steps, sources))).isEmpty();
@@ -322,7 +329,7 @@ final class PlanRunnerTest {
   @Test
   void grantInTheSamePhaseDoesNotHoldOwnAccessBack() throws Exception {
     run(
-        step(REVOKE, "membership").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_RIGHTS),
+        step(REVOKE, "membership").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_RIGHTS),
         step(LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "membership");
@@ -331,7 +338,7 @@ final class PlanRunnerTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writeThatShowsAMomentLaterIsWritten(boolean losesResponse) throws Exception {
-    Probe.Reading stale = item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
+    Probe.ItemState stale = item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
     Probe standby = () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? Probe.DONE : stale;
 
     assertThat(lines(run(WriteStep.of(POLICIES, "", change("policy"), standby))))
@@ -341,8 +348,8 @@ final class PlanRunnerTest {
   @Test
   void delayedWriteStillBlocksItsGrants() throws Exception {
     run(
-        step(POLICIES, "admin", Fault.REJECTED).lockingOutIf(true, ADMIN_HOLDERS),
-        step(ROLES, "role").granting(ADMIN_HOLDERS));
+        step(POLICIES, "admin", Fault.REJECTED).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(ROLES, "role").withGrants(ADMIN_HOLDERS));
 
     assertThat(sent).containsExactly("admin");
   }
@@ -376,7 +383,7 @@ final class PlanRunnerTest {
                 DATA,
                 "",
                 change("kv/c"),
-                writer -> assertThat(writer.isBlockedBy(new FullPath("kv/a"))).isTrue()));
+                writer -> assertThat(writer.failRestIfBlockedBy(new FullPath("kv/a"))).isTrue()));
 
     assertThat(lines(result))
         .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
@@ -391,7 +398,8 @@ final class PlanRunnerTest {
                 "",
                 change(path),
                 writer -> {
-                  writer.ifPartlyWritten(new FullPath(path), Problem.DELETE_AND_RETRY.note());
+                  writer.setAdviceIfPartlyWritten(
+                      new FullPath(path), ItemProblem.DELETE_AND_RETRY.note());
                   writer.attempt(item(path, fault));
                 });
 
@@ -408,13 +416,13 @@ final class PlanRunnerTest {
   void requestWithoutAReadIsKnownOnlyByItsSuccess() throws Exception {
     RunResult result =
         run(
-            WriteStep.of(DATA, "", change("kv/a"), Probe.blind(() -> sent.add("a"))),
+            WriteStep.of(DATA, "", change("kv/a"), Probe.unverifiable(() -> sent.add("a"))),
             WriteStep.of(
                 DATA,
                 "",
                 change("kv/b"),
-                Probe.blind(() -> {
-                  throw VaultException.temporary("503");
+                Probe.unverifiable(() -> {
+                  throw VaultException.retryable("503");
                 })));
 
     assertThat(sent).containsExactly("a");
@@ -425,7 +433,7 @@ final class PlanRunnerTest {
   void outageEndsTheRun() throws Exception {
     ping =
         () -> {
-          throw VaultException.temporary("Sealed.");
+          throw VaultException.retryable("Sealed.");
         };
 
     assertThat(
@@ -471,11 +479,11 @@ final class PlanRunnerTest {
   @Test
   void deferredWritesKeepTheirOrderAndPrecedeGrants() throws Exception {
     run(
-        step(ROLES, "role").granting(ADMIN_HOLDERS),
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS),
-        step(SYSTEM, "quota").denied(),
-        step(DATA, "pki/role").denied(),
-        step(Phase.CHECK, "check").denied(),
+        step(ROLES, "role").withGrants(ADMIN_HOLDERS),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS),
+        step(SYSTEM, "quota").markedAsDenied(),
+        step(DATA, "pki/role").markedAsDenied(),
+        step(Phase.CHECK, "check").markedAsDenied(),
         step(REVOKE, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
@@ -484,8 +492,8 @@ final class PlanRunnerTest {
   @Test
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
-        step(Phase.OWN_GROUPS, "admins").granting(ADMIN_HOLDERS),
-        step(POLICIES, "admin").granting(ADMIN_RIGHTS).denied());
+        step(Phase.OWN_GROUPS, "admins").withGrants(ADMIN_HOLDERS),
+        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).markedAsDenied());
 
     assertThat(sent).containsExactly("admin", "admins");
   }
@@ -494,7 +502,9 @@ final class PlanRunnerTest {
   private record Ann(Set<String> policies) implements OperatorRights {
     @Override
     public List<WriteStep> markDenied(List<WriteStep> steps) {
-      return steps.stream().map(step -> step.phase() == DATA ? step.denied() : step).toList();
+      return steps.stream()
+          .map(step -> step.phase() == DATA ? step.markedAsDenied() : step)
+          .toList();
     }
 
     @Override
@@ -508,13 +518,15 @@ final class PlanRunnerTest {
     WritePlan plan =
         plan(
             step(REVOKE, "ann")
-                .lockingOutIf(true, ADMIN_RIGHTS)
-                .withOwnChanges(
-                    List.of(new OwnChange("ann", OwnChange.Kind.LOSES_POLICY, "admin"))),
-            step(POLICIES, "admin").granting(ADMIN_RIGHTS));
+                .withLockoutRiskIf(true, ADMIN_RIGHTS)
+                .withOperatorChanges(
+                    List.of(
+                        new OperatorAccessChange(
+                            "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
+            step(POLICIES, "admin").withGrants(ADMIN_RIGHTS));
 
-    assertThat(plan.fittedTo(new Ann(Set.of("admin"))).plan().isBlocked()).isTrue();
-    assertThat(plan.fittedTo(new Ann(Set.of("admin", "ops"))).plan().isBlocked()).isFalse();
+    assertThat(plan.orderedFor(new Ann(Set.of("admin"))).plan().isBlocked()).isTrue();
+    assertThat(plan.orderedFor(new Ann(Set.of("admin", "ops"))).plan().isBlocked()).isFalse();
   }
 
   @Test
@@ -523,10 +535,12 @@ final class PlanRunnerTest {
         plan(
             step(DATA, "kv/a"),
             step(Phase.OWN_GROUPS, "ann")
-                .withOwnChanges(
-                    List.of(new OwnChange("ann", OwnChange.Kind.GAINS_POLICY, "admin"))));
+                .withOperatorChanges(
+                    List.of(
+                        new OperatorAccessChange(
+                            "ann", OperatorAccessChange.Kind.GAINS_POLICY, "admin"))));
 
-    assertThat(plan.fittedTo(new Ann(Set.of())).steps())
+    assertThat(plan.orderedFor(new Ann(Set.of())).steps())
         .extracting(WriteStep::phase)
         .containsExactly(Phase.OWN_GROUPS, Phase.DEFERRED_DATA);
   }

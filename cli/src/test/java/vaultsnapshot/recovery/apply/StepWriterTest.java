@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
-import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.vault.SampleResponse;
@@ -93,7 +93,7 @@ final class StepWriterTest {
   void remedyNeverDeletesTheWriteOfSomeoneElse(String responses, boolean isShown) throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.ifUnfinished(PATH, Problem.DELETE_AND_RETRY.note());
+          writer.setAdviceIfUnfinished(PATH, ItemProblem.DELETE_AND_RETRY.note());
           writer.attempt(item(responses, "other"));
         });
 
@@ -104,8 +104,8 @@ final class StepWriterTest {
   void withdrawnRemedyIsNotShown() throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.ifUnfinished(PATH, Problem.DELETE_AND_RETRY.note());
-          writer.withdrawRemedy(PATH);
+          writer.setAdviceIfUnfinished(PATH, ItemProblem.DELETE_AND_RETRY.note());
+          writer.clearAdvice(PATH);
         });
 
     assertThat(reasons(runner)).isEqualTo("ERROR UNTOUCHED");
@@ -116,7 +116,7 @@ final class StepWriterTest {
     PlanRunner runner =
         run(writer -> {
           writer.attempt(item("ACCEPTED", "wanted"));
-          writer.omitted(PATH, List.of(Omission.MFA_SECRETS.note()));
+          writer.reportOmissions(PATH, List.of(IntendedOmission.MFA_SECRETS.note()));
         });
 
     assertThat(reasons(runner)).isEqualTo("MFA_SECRETS");
@@ -130,19 +130,19 @@ final class StepWriterTest {
 
   @Test
   void prerequisiteWithoutAFailureBlocksNothing() throws Exception {
-    run(writer -> assertThat(writer.isBlockedBy(OTHER)).isFalse());
+    run(writer -> assertThat(writer.failRestIfBlockedBy(OTHER)).isFalse());
   }
 
   private Probe item(String responses, String afterwards) {
     AtomicBoolean isSent = new AtomicBoolean();
-    Probe.Reading old =
+    Probe.ItemState old =
         new Probe.Pending(() -> {
           isSent.set(true);
           for (String response : responses.split(" ", -1)) {
             SampleResponse.valueOf(response).receive();
           }
         });
-    Probe.Reading after =
+    Probe.ItemState after =
         switch (afterwards) {
           case "wanted" -> Probe.DONE;
           case "old" -> old;
@@ -157,7 +157,7 @@ final class StepWriterTest {
     PlanRunner runner =
         new PlanRunner(
             new WritePlan(steps, PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}),
-            new Polling(() -> now, time -> now = now.plus(time)),
+            new PollingClock(() -> now, time -> now = now.plus(time)),
             _ -> {});
     runner.run(PauseWriter.NONE);
     return runner;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -38,10 +38,12 @@ final class AutopilotTickIT {
       Secret token = new Secret(auth.get("client_token").getAsString());
       VaultSession session =
           new VaultSession(client, client.findActiveNode(), VaultToken.given(token));
-      AutopilotTick tick = new AutopilotTick(session, Polling.REAL_TIME);
+      AutopilotTick tick = new AutopilotTick(session, PollingClock.REAL_TIME);
 
       // A stall of the machine spoils one observation.
-      assertThat(Polling.REAL_TIME.until(Duration.ofMinutes(1), () -> tick.observe().isPresent()))
+      assertThat(
+              PollingClock.REAL_TIME.pollUntil(
+                  Duration.ofMinutes(1), () -> tick.observe().isPresent()))
           .isTrue();
       assertThat(DataApi.of(session, "").list("cubbyhole")).isEmpty();
     }
@@ -65,7 +67,8 @@ final class AutopilotTickIT {
 
       assertThat(
               new AutopilotTick(
-                      session.with(RateLimitWait.upTo(Duration.ofMinutes(1))), Polling.REAL_TIME)
+                      session.withRateLimitWait(RateLimitWait.upTo(Duration.ofMinutes(1))),
+                      PollingClock.REAL_TIME)
                   .observe())
           .isEmpty();
 
@@ -76,7 +79,7 @@ final class AutopilotTickIT {
   private static VaultClient connect(LocalCluster cluster) {
     Map<String, String> variables = cluster.variables();
     return new VaultClient(
-        VaultVariables.settings(new Environment(variables, new Problems())),
+        VaultVariables.settings(new Environment(variables, new InputProblems())),
         Instant.now().plusSeconds(300));
   }
 }

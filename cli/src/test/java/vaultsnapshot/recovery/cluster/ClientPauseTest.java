@@ -52,7 +52,7 @@ final class ClientPauseTest {
     ClientPause earlier = pause("ann");
     pause("bob").begin(api);
     assertThat(earlier.end(api).mayBePaused()).isTrue();
-    assertThat(ClientPause.find(api)).map(ClientPause::by).hasValue("bob");
+    assertThat(ClientPause.find(api)).map(ClientPause::startedBy).hasValue("bob");
   }
 
   /** As Vault 1.5 does. */
@@ -89,7 +89,7 @@ final class ClientPauseTest {
     pause.begin(api);
     cluster.onWrite(FIRST, _ -> Optional.empty());
 
-    assertThat(pause.end(api).stuckLimits()).containsExactly(FIRST);
+    assertThat(pause.end(api).quotasNotReverted()).containsExactly(FIRST);
 
     assertThat(rates()).containsExactly(0.0001, 20.0);
     assertThat(ClientPause.find(api)).as("for the next try").isPresent();
@@ -107,14 +107,16 @@ final class ClientPauseTest {
         .put(
             CONFIG,
             Json.of("rate_limit_exempt_paths", List.of("cubbyhole/vault-snapshot", CONFIG, ADDED)));
-    assertThat(PauseState.afterRestore(api).mayBePaused()).isFalse();
+    assertThat(PauseState.endRestoredPause(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).doesNotContainKey(ADDED);
     assertThat(ClientPause.find(api)).isEmpty();
   }
 
   @Test
   void serverWithoutLimitsForSinglePathsIsPaused() throws Exception {
-    PauseLimits.WAYS_OUT.keySet().forEach(path -> cluster.onWrite(path, _ -> Optional.empty()));
+    PauseQuotas.UNPAUSE_ENDPOINTS
+        .keySet()
+        .forEach(path -> cluster.onWrite(path, _ -> Optional.empty()));
     ClientPause pause = pause("ann");
 
     pause.begin(api);
@@ -145,7 +147,8 @@ final class ClientPauseTest {
   @Test
   void batchTokenIsRefused() {
     cluster.data().put("auth/token/lookup-self", Json.of("type", "batch", "ttl", 3_600));
-    assertThatThrownBy(() -> ClientPause.checkToken(cluster.session(), RateLimits.read(api)))
+    assertThatThrownBy(
+            () -> ClientPause.requireCapableToken(cluster.session(), RateLimits.read(api)))
         .hasMessageContainingAll("batch token", "service token");
   }
 

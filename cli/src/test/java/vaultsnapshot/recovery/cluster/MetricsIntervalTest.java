@@ -52,7 +52,7 @@ final class MetricsIntervalTest {
       StringBuilder damaged = new StringBuilder(intact);
       damaged.setCharAt(random.nextInt(intact.length()), (char) random.nextInt(32, 127));
       Optional<MetricsInterval> read =
-          Json.object(damaged.toString()).flatMap(MetricsInterval::parse);
+          Json.parseObject(damaged.toString()).flatMap(MetricsInterval::parse);
       read.ifPresent(
           interval -> assertThat(interval.counts().values()).noneMatch(count -> count < 0));
     }

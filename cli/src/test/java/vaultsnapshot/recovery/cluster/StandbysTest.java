@@ -31,7 +31,7 @@ final class StandbysTest {
   void nodeWithoutTheEngineIsToldFromOneThatCantBeAsked() throws Exception {
     cluster.seal(2);
     assertThat(check())
-        .extracting(Standbys.Problem::node, Standbys.Problem::answers)
+        .extracting(Standbys.StandbyProblem::node, Standbys.StandbyProblem::responds)
         .containsExactly(
             tuple("node1 (" + cluster.address(1) + ")", true),
             tuple("node2 (" + cluster.address(2) + ")", false));
@@ -41,13 +41,13 @@ final class StandbysTest {
   void nodeThatRefusesRequestsIsNamed() throws Exception {
     cluster.data().put(ENGINE, Json.of());
     cluster.failAudit();
-    assertThat(check()).extracting(Standbys.Problem::answers).containsExactly(true, true);
+    assertThat(check()).extracting(Standbys.StandbyProblem::responds).containsExactly(true, true);
   }
 
   @Test
   void nodeWithAnotherEngineAtThePathIsNamed() throws Exception {
     cluster.data().put(ENGINE, Json.of("uuid", "of the engine that gave way"));
-    assertThat(check()).extracting(Standbys.Problem::answers).containsExactly(true, true);
+    assertThat(check()).extracting(Standbys.StandbyProblem::responds).containsExactly(true, true);
   }
 
   @Test
@@ -56,13 +56,13 @@ final class StandbysTest {
     assertThat(check()).isEmpty();
   }
 
-  private List<Standbys.Problem> check() throws IOException, InterruptedException {
+  private List<Standbys.StandbyProblem> check() throws IOException, InterruptedException {
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
             .unsealWith(OpenableSnapshots.openBao());
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
-    return new Standbys(cluster.session(), target, cluster.time())
-        .check(List.of(Standbys.Expected.of(gone)));
+    return new Standbys(cluster.session(), target, cluster.polling())
+        .check(List.of(Standbys.ExpectedValue.of(gone)));
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
@@ -80,7 +80,7 @@ final class TargetClusterTest {
 
   private static VaultClient connect(URI address) {
     Environment variables =
-        new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
+        new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
     return new VaultClient(VaultVariables.settings(variables), Instant.now().plusSeconds(60));
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.cluster.WriteCounters.Problem;
+import vaultsnapshot.recovery.cluster.WriteCounters.UnusableReason;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.RaftApi;
 
@@ -16,40 +16,40 @@ final class WriteCountersTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
   @AutoClose
-  private final WriteCounters counters = new WriteCounters(cluster.session(), cluster.time());
+  private final WriteCounters counters = new WriteCounters(cluster.session(), cluster.polling());
 
   @Test
   void checkLeavesNoMark() throws Exception {
     assertThat(check()).isEmpty();
-    assertThat(cluster.data()).doesNotContainKey(ClientPause.MARK);
+    assertThat(cluster.data()).doesNotContainKey(ClientPause.MARKER_PATH);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"route.create", "route.update", "route.delete", "token", "expire"})
   void filterIsNoticed(String prefix) throws Exception {
     cluster.filterMetrics(prefix);
-    assertThat(check()).hasValue(Problem.INCOMPLETE);
+    assertThat(check()).hasValue(UnusableReason.INCOMPLETE);
   }
 
   @Test
   void missingPermissionsAreToldApart() throws Exception {
-    cluster.onWrite(ClientPause.MARK, _ -> Optional.empty());
-    assertThat(check()).hasValue(Problem.NO_PROBE);
+    cluster.onWrite(ClientPause.MARKER_PATH, _ -> Optional.empty());
+    assertThat(check()).hasValue(UnusableReason.NO_PROBE);
     cluster.hideMetrics();
-    assertThat(check()).hasValue(Problem.UNREADABLE);
+    assertThat(check()).hasValue(UnusableReason.UNREADABLE);
   }
 
   @Test
   void onlyWritesOfOthersSinceTheStartAreCounted() throws Exception {
     cluster.write();
     counters.start();
-    RaftApi.of(cluster.session()).mark("restore");
+    RaftApi.of(cluster.session()).writeMarker("restore");
     cluster.write();
     counters.awaitEndOfInterval();
     cluster.write();
     counters.awaitEndOfInterval();
 
-    assertThat(counters.ofOthers())
+    assertThat(counters.readCountsOfOtherClients())
         .containsEntry("route.update.secret-", 2L)
         .containsOnlyKeys("route.update.secret-", "token.lookup", "expire.fetch-lease-times");
   }
@@ -57,16 +57,17 @@ final class WriteCountersTest {
   @Test
   void missedIntervalProvesNothing() throws Exception {
     counters.start();
-    RaftApi.of(cluster.session()).mark("restore");
+    RaftApi.of(cluster.session()).writeMarker("restore");
     counters.awaitEndOfInterval();
     cluster.write();
     cluster.skip(MetricsInterval.LENGTH.multipliedBy(2));
     counters.awaitEndOfInterval();
 
-    assertThatThrownBy(counters::ofOthers).isInstanceOf(WriteCounters.UnusableException.class);
+    assertThatThrownBy(counters::readCountsOfOtherClients)
+        .isInstanceOf(WriteCounters.UnusableException.class);
   }
 
-  private Optional<Problem> check() throws InterruptedException {
-    return WriteCounters.check(cluster.session(), cluster.time());
+  private Optional<UnusableReason> check() throws InterruptedException {
+    return WriteCounters.findUnusableReason(cluster.session(), cluster.polling());
   }
 }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 final class ReferenceCheckTest {
   private static final String GROUP = "identity/group/name/dev";
   private static final ReferenceChange GETS_OLD_ID =
-      ReferenceChange.NONE.withOwnIds(Set.of("new"), Set.of("old"));
+      ReferenceChange.NONE.withItemIds(Set.of("new"), Set.of("old"));
   private static final ReferenceChange NAMES_OLD_ID_AGAIN =
       ReferenceChange.between(Set.of("new"), Set.of("old"));
 
@@ -28,7 +28,9 @@ final class ReferenceCheckTest {
     assertThat(check(Map.of("mfa", NAMES_OLD_ID_AGAIN), "mfa").refusals())
         .containsEntry(
             "mfa",
-            List.of(Problem.BREAKS_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY)));
+            List.of(
+                ItemProblem.BREAKS_REFERENCE.noteAbout(
+                    new FullPath(GROUP), IdOwner.Kind.IDENTITY)));
   }
 
   @Test
@@ -37,7 +39,8 @@ final class ReferenceCheckTest {
         check(Map.of(GROUP, GETS_OLD_ID, "mfa", NAMES_OLD_ID_AGAIN), "mfa", "policy").refusals();
 
     assertThat(refusals).containsOnlyKeys(GROUP);
-    assertThat(refusals.get(GROUP)).contains(Problem.ID_IN_USE.about(new FullPath("policy")));
+    assertThat(refusals.get(GROUP))
+        .contains(ItemProblem.ID_IN_USE.noteAbout(new FullPath("policy")));
   }
 
   @Test
@@ -53,7 +56,8 @@ final class ReferenceCheckTest {
 
     assertThat(result.refusals()).isEmpty();
     assertThat(result.deadReferences().get("mfa"))
-        .containsExactly(Problem.DEAD_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY));
+        .containsExactly(
+            ItemProblem.DEAD_REFERENCE.noteAbout(new FullPath(GROUP), IdOwner.Kind.IDENTITY));
   }
 
   private static ReferenceCheck.Result check(

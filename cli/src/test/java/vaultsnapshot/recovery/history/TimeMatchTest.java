@@ -96,7 +96,7 @@ final class TimeMatchTest {
                 bucket.bucket(settings).s3(), settings, () -> Instant.now().plusSeconds(60)),
             (_, _) -> {});
     HistoryFile chosen =
-        history.timeline().findWithCopies(HistoryFile::isSelectableByTime).orElseThrow();
+        history.timeline().findIncludingDuplicates(HistoryFile::isSelectableByTime).orElseThrow();
     int requests = bucket.requests(".*").size();
 
     TimeMatch match = TimeMatch.of(history, chosen, until);

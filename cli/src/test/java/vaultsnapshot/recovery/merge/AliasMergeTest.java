@@ -164,6 +164,6 @@ final class AliasMergeTest {
           """)
   void recoverTakesAnAliasAwayOnlyIfItOverwrites(
       String snapshot, String now, String options, String result) {
-    assertThat(describe(recover(snapshot, now, options).merge())).isEqualTo(result);
+    assertThat(describe(recover(snapshot, now, options).mergeResult())).isEqualTo(result);
   }
 }

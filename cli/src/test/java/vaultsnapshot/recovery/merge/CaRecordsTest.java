@@ -32,7 +32,7 @@ final class CaRecordsTest {
   void issuersKeysAndTheirDefaultsAreAlwaysRead(String record, boolean needed) {
     StoredItem item = SampleState.of(record).items().values().iterator().next();
 
-    assertThat(CaRecords.isNeeded(item.source())).isEqualTo(needed);
+    assertThat(CaRecords.mustBeLoaded(item.parsedKey())).isEqualTo(needed);
   }
 
   @ParameterizedTest
@@ -51,11 +51,11 @@ final class CaRecordsTest {
   void missingIssuerReturnsToTheChainsOfTheOthers(String old, String now, String chains)
       throws IOException {
     ThreeStates states = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
-    StoredItem issuer = states.from.item("logical/pki/config/issuer/I").orElseThrow();
+    StoredItem issuer = states.before.item("logical/pki/config/issuer/I").orElseThrow();
 
     List<String> changed =
-        new CaRecords(states.from.items(), states.now.items())
-            .chainsWith(issuer, issuer.path(), "pki").stream()
+        new CaRecords(states.before.items(), states.now.items())
+            .chainRepairsFor(issuer, issuer.path(), "pki").stream()
                 .map(change -> new String(change.after().orElseThrow(), UTF_8))
                 .map(text -> JsonParser.parseString(text).getAsJsonObject())
                 .map(record ->

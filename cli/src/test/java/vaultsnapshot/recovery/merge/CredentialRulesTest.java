@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.plans.SampleState;
@@ -88,8 +88,11 @@ final class CredentialRulesTest {
         new ThreeStates(
             roleWith("lost kept revoked"), roleWith("kept revoked"), roleWith("kept"), mode);
 
-    Revert.Item write =
-        (Revert.Item) Merge.of(states, SampleMerge.selection(OLD_CREDENTIALS)).wanted().getFirst();
+    WantedWrite.Item write =
+        (WantedWrite.Item)
+            MergeResult.of(states, SampleMerge.selection(OLD_CREDENTIALS))
+                .wantedWrites()
+                .getFirst();
 
     assertThat(write.wanted().orElseThrow().secretIdKeys(_ -> true))
         .map(key -> key.substring(key.lastIndexOf('/') + 1))
@@ -120,15 +123,18 @@ final class CredentialRulesTest {
     StoredItem role = state.items().values().iterator().next();
     CraftedSnapshot records =
         CraftedSnapshot.ofOpenBao()
-            .with("core/auth/approle", mount.mount().entry().description())
-            .with(role.source().key(), role.json());
+            .with("core/auth/approle", mount.mount().entry().tableEntry())
+            .with(role.parsedKey().storageKey(), role.json());
     for (String id : SampleState.words(secretIds)) {
-      records.with(role.secretIdFolder().orElseThrow() + id, Json.of("secret_id_accessor", id));
+      records.with(role.secretIdPrefix().orElseThrow() + id, Json.of("secret_id_accessor", id));
     }
     try (OpenSnapshot snapshot = records.open()) {
       Map<String, StoredItem> items =
           StoredItem.find(
-              snapshot, new RecordNames(snapshot), List.of(mount.folder()), (_, _) -> true);
+              snapshot,
+              new StorageKeyParser(snapshot),
+              List.of(mount.storagePrefix()),
+              (_, _) -> true);
       return new ClusterState(
           state.mounts(), Map.of(), items, Map.of(), Map.of(), Map.of(), Map.of());
     }

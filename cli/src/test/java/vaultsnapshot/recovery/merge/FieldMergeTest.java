@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
 final class FieldMergeTest {
-  private static final Fields APP_ROLE = ItemTable.find("auth/approle", "role/web").fields();
-  private static final Fields LDAP = ItemTable.find("auth/ldap", "config").fields();
+  private static final FieldRules APP_ROLE =
+      ItemTable.find("auth/approle", "role/web").fieldRules();
+  private static final FieldRules LDAP = ItemTable.find("auth/ldap", "config").fieldRules();
   private static final int SAMPLES = 3_000;
 
   @ParameterizedTest
@@ -56,10 +57,10 @@ final class FieldMergeTest {
     FieldMerge.Result result =
         FieldMerge.of(APP_ROLE, fields(from), fields(to), fields(now), false);
 
-    assertThat(APP_ROLE.differing(result.fields(), fields(afterwards))).isEmpty();
+    assertThat(APP_ROLE.differingFields(result.fields(), fields(afterwards))).isEmpty();
     assertThat(String.join(" ", result.conflicts())).isEqualTo(conflicts);
-    assertThat(result.writes())
-        .isEqualTo(!APP_ROLE.differing(fields(now), fields(afterwards)).isEmpty());
+    assertThat(result.needsWrite())
+        .isEqualTo(!APP_ROLE.differingFields(fields(now), fields(afterwards)).isEmpty());
   }
 
   @ParameterizedTest
@@ -98,7 +99,7 @@ final class FieldMergeTest {
   void withoutLaterWorkAllGoesBack() {
     forRandomStates((from, to, _) -> {
       FieldMerge.Result result = FieldMerge.of(LDAP, from, to, to, true);
-      assertThat(LDAP.differing(result.fields(), from)).isEmpty();
+      assertThat(LDAP.differingFields(result.fields(), from)).isEmpty();
       assertThat(result.conflicts()).isEmpty();
     });
   }
@@ -108,7 +109,7 @@ final class FieldMergeTest {
     forRandomStates((from, to, now) -> {
       FieldMerge.Result first = FieldMerge.of(LDAP, from, to, now, false);
       FieldMerge.Result second = FieldMerge.of(LDAP, from, to, first.fields(), false);
-      assertThat(second.writes()).isFalse();
+      assertThat(second.needsWrite()).isFalse();
       assertThat(second.conflicts()).isEqualTo(first.conflicts());
       assertThat(second.boundToPassword()).isEqualTo(first.boundToPassword());
     });
@@ -118,11 +119,12 @@ final class FieldMergeTest {
   void eachFieldKeepsLaterWorkAndIsUndoneOrNamed() {
     forRandomStates((from, to, now) -> {
       FieldMerge.Result result = FieldMerge.of(LDAP, from, to, now, false);
-      List<String> written = LDAP.differing(now, result.fields());
+      List<String> written = LDAP.differingFields(now, result.fields());
       List<String> left =
-          new ArrayList<>(LDAP.differing(LDAP.differing(from, to), from, result.fields()));
+          new ArrayList<>(
+              LDAP.differingFields(LDAP.differingFields(from, to), from, result.fields()));
       left.removeAll(List.of("bindpass", "token_policies"));
-      assertThat(LDAP.differing(written, to, now)).isSubsetOf("token_policies");
+      assertThat(LDAP.differingFields(written, to, now)).isSubsetOf("token_policies");
       assertThat(left)
           .containsExactlyInAnyOrderElementsOf(
               Stream.concat(result.conflicts().stream(), result.boundToPassword().stream())
@@ -142,7 +144,7 @@ final class FieldMergeTest {
     forRandomStates((from, to, now) -> {
       JsonObject merged = FieldMerge.of(LDAP, from, to, now, false).fields();
       assertThat(List.of(from, now))
-          .anyMatch(state -> LDAP.differing(others, state, merged).isEmpty());
+          .anyMatch(state -> LDAP.differingFields(others, state, merged).isEmpty());
     });
   }
 
@@ -205,9 +207,9 @@ final class FieldMergeTest {
   void policiesOfALoginGoBackOnlyWithItsSettings(
       String from, String to, String now, String afterwards, String settings) {
     FieldMerge.Result result =
-        FieldMerge.ofLogin(APP_ROLE, fields(from), fields(to), fields(now), false);
+        FieldMerge.ofAuthItem(APP_ROLE, fields(from), fields(to), fields(now), false);
 
-    assertThat(APP_ROLE.differing(result.fields(), fields(afterwards))).isEmpty();
+    assertThat(APP_ROLE.differingFields(result.fields(), fields(afterwards))).isEmpty();
     assertThat(String.join(" ", result.boundToSettings())).isEqualTo(settings);
   }
 
@@ -216,6 +218,6 @@ final class FieldMergeTest {
     JsonObject old = Json.of("policies", "web");
     JsonObject now = Json.of("policies", "web,admin");
 
-    assertThat(FieldMerge.of(Fields.ofApi(), old, now, now, false).fields()).isEqualTo(old);
+    assertThat(FieldMerge.of(FieldRules.ofApi(), old, now, now, false).fields()).isEqualTo(old);
   }
 }

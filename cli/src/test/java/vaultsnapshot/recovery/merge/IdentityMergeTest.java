@@ -118,7 +118,7 @@ final class IdentityMergeTest {
           """)
   void recoverChangesWhatExistsOnlyIfItOverwrites(
       String snapshot, String now, String options, String result) {
-    assertThat(describe(recover(snapshot, now, options).merge())).isEqualTo(result);
+    assertThat(describe(recover(snapshot, now, options).mergeResult())).isEqualTo(result);
   }
 
   @ParameterizedTest

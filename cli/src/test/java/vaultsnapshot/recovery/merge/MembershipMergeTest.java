@@ -125,7 +125,7 @@ final class MembershipMergeTest {
           entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann overwrite  | G g @B
           """)
   void recoverLinksWhatComesBack(String snapshot, String now, String options, String result) {
-    assertThat(describe(recover(snapshot, now, options).merge())).isEqualTo(result);
+    assertThat(describe(recover(snapshot, now, options).mergeResult())).isEqualTo(result);
   }
 
   @ParameterizedTest

@@ -88,7 +88,7 @@ final class MergeTest {
           secret A s - version:1 | ''           | =            | true
           """)
   void mergeIsDoneWithoutWritesAndFailures(String from, String to, String now, boolean done) {
-    assertThat(Merge.of(states("engine A a/", from, to, now), selection("")).isDone())
+    assertThat(MergeResult.of(states("engine A a/", from, to, now), selection("")).isDone())
         .isEqualTo(done);
   }
 
@@ -109,8 +109,8 @@ final class MergeTest {
   void writeGoesToTheNamespaceOfItsEngine(String from, String to, String namespace) {
     String common = "namespace n; engine A a/ in:n; engine T t/ type:transit in:n";
 
-    assertThat(Merge.of(states(common, from, to, "="), selection("")).wanted())
-        .extracting(Revert::namespace)
+    assertThat(MergeResult.of(states(common, from, to, "="), selection("")).wantedWrites())
+        .extracting(WantedWrite::namespace)
         .containsExactly(namespace);
   }
 
@@ -121,11 +121,16 @@ final class MergeTest {
             "engine A a/ description=hunter2; secret A s hunter2 custom_metadata=hunter2; policy p hunter2",
             "engine A a/",
             "=");
-    Merge merge = Merge.of(states, selection(""));
+    MergeResult merge = MergeResult.of(states, selection(""));
 
-    assertThat(merge.wanted()).hasSize(3);
+    assertThat(merge.wantedWrites()).hasSize(3);
     assertThat(
-            List.of(merge, merge.wanted(), states.from, states.from.mounts(), states.from.secrets())
+            List.of(
+                    merge,
+                    merge.wantedWrites(),
+                    states.before,
+                    states.before.mounts(),
+                    states.before.secrets())
                 .toString())
         .doesNotContain("hunter2");
   }

@@ -47,7 +47,7 @@ final class RecreatedIdentitiesTest {
   void onlyATrueCopyStandsForItsOriginal(
       String snapshot, String now, String options, String copies) {
     List<String> found =
-        recover(snapshot, now, options).copies().entrySet().stream()
+        recover(snapshot, now, options).recreatedIds().entrySet().stream()
             .map(copy -> copy.getKey() + "=" + copy.getValue())
             .sorted()
             .toList();

@@ -208,11 +208,11 @@ final class SecretMergeTest {
           secret A s 1 version:2 destroyed:1 max_versions=2 | false
           """)
   void writeSaysWhetherItRevivesADestroyedValue(String to, boolean isDestroyed) {
-    Merge merge =
-        Merge.of(
+    MergeResult merge =
+        MergeResult.of(
             states("engine A a/", "secret A s 1 version:1", to, "="), SampleMerge.selection(""));
 
-    assertThat(((Revert.KvSecret) merge.wanted().getFirst()).isFromDestroyedVersion())
+    assertThat(((WantedWrite.KvSecret) merge.wantedWrites().getFirst()).isFromDestroyedVersion())
         .isEqualTo(isDestroyed);
   }
 
@@ -233,7 +233,9 @@ final class SecretMergeTest {
     Map<FullPath, WriteTimes> times =
         Map.of(new FullPath("a/s"), new WriteTimes(List.of(Instant.EPOCH), isOutside));
 
-    Merge merge = Merge.of(states, SampleMerge.selection("")).omittingEditsOutside(states, times);
+    MergeResult merge =
+        MergeResult.of(states, SampleMerge.selection(""))
+            .downgradingEditsOutsideWindow(states, times);
 
     assertThat(SampleMerge.describe(merge)).isEqualTo(result);
   }

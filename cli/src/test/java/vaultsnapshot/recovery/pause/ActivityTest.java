@@ -33,7 +33,7 @@ final class ActivityTest {
                 "database.DeleteUser", 1L,
                 "route.read.a-b-", 1L));
     assertThat(activity.isQuiet()).isTrue();
-    assertThat(activity.revoking()).containsExactly("db/");
+    assertThat(activity.enginesWithExpiries()).containsExactly("db/");
   }
 
   @ParameterizedTest

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.WriteCounters.Problem;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.WriteCounters.UnusableReason;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.support.Seed;
 
@@ -22,16 +22,16 @@ final class PauseScheduleTest {
 
   private final Expiries expiries = new Expiries(NOW);
   private List<Rotation> rotations = List.of();
-  private Optional<Problem> problem = Optional.empty();
+  private Optional<UnusableReason> problem = Optional.empty();
 
   @Test
   void quietClusterWaitsForNothingUntilItsLastAttempt() {
     expire("db/creds/app", true, IntStream.of(-3_600, 1_800));
     assertThat(schedule().expectedLength()).hasSeconds(7);
     assertThat(schedule().start(NOW)).isEqualTo(NOW);
-    assertThat(IntStream.of(1, 2, 3).filter(attempt -> schedule().counts(attempt, NOW)))
+    assertThat(IntStream.of(1, 2, 3).filter(attempt -> schedule().usesCounters(attempt, NOW)))
         .containsExactly(3);
-    assertThat(schedule().counts(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
+    assertThat(schedule().usesCounters(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
   }
 
   @Test
@@ -39,24 +39,24 @@ final class PauseScheduleTest {
     expire("db/creds/app", true, IntStream.range(0, 600));
     assertThat(schedule().expectedLength()).hasSeconds(18);
     assertThat(schedule().longestLength()).hasSeconds(18 + 2 * 22);
-    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
     assertThat(schedule().start(NOW)).isEqualTo(NOW);
   }
 
   @Test
   void withoutCountersThePauseWaitsForAGap() {
-    problem = Optional.of(Problem.UNREADABLE);
+    problem = Optional.of(UnusableReason.UNREADABLE);
     expire("db/creds/app", false, IntStream.range(0, 600).filter(end -> end < 30 || end > 40));
-    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
     assertThat(schedule().start(NOW)).isEqualTo(NOW.plusSeconds(31));
     assertThat(schedule().expectedLength()).hasSeconds(7);
   }
 
   @Test
   void withoutCountersAndGapOneAttemptIsAsGoodAsThree() {
-    problem = Optional.of(Problem.UNREADABLE);
+    problem = Optional.of(UnusableReason.UNREADABLE);
     expire("db/creds/app", false, IntStream.range(0, 600));
-    assertThat(schedule().isHopeless()).isTrue();
+    assertThat(schedule().wouldAbortEveryAttempt()).isTrue();
     assertThat(schedule().attempts()).isOne();
     assertThat(schedule().longestLength()).isEqualTo(schedule().expectedLength());
   }
@@ -77,21 +77,21 @@ final class PauseScheduleTest {
     assertThat(schedule().start(NOW.plusSeconds(600)))
         .as("the following one")
         .isEqualTo(NOW.plusSeconds(603).plus(DELAY).plus(DELAY));
-    assertThat(schedule().meetsRotation()).isFalse();
+    assertThat(schedule().cannotAvoidRotation()).isFalse();
   }
 
   @Test
   void constantRotationsAreNamedButDontStopThePlan() {
     rotate(Optional.of(NOW), Duration.ofSeconds(5));
-    assertThat(schedule().meetsRotation()).isTrue();
-    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().cannotAvoidRotation()).isTrue();
+    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
     assertThat(schedule().start(NOW)).isEqualTo(NOW);
   }
 
   @Test
   void rotationAtAnUnknownTimeLeavesTheDecisionToTheIndex() {
     rotate(Optional.empty(), Duration.ZERO);
-    assertThat(schedule().counts(3, NOW)).isFalse();
+    assertThat(schedule().usesCounters(3, NOW)).isFalse();
   }
 
   @Test
@@ -130,6 +130,6 @@ final class PauseScheduleTest {
 
   private PauseSchedule schedule() {
     return new PauseSchedule(
-        NOW, Duration.ofSeconds(1), Link.LOCAL, 0, expiries, rotations, problem, false);
+        NOW, Duration.ofSeconds(1), NetworkSpeed.LOCAL, 0, expiries, rotations, problem, false);
   }
 }

@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PauseState.Clients;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
-import vaultsnapshot.recovery.restore.send.Effect;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -51,8 +51,8 @@ final class PausedRestoreTest {
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
   @TempDir private Path folder;
-  private final List<Stage> stages = new ArrayList<>();
-  private final Map<Stage, Runnable> actions = new EnumMap<>(Stage.class);
+  private final List<RestoreStage> stages = new ArrayList<>();
+  private final Map<RestoreStage, Runnable> actions = new EnumMap<>(RestoreStage.class);
   private final List<Optional<Exception>> reported = new ArrayList<>();
   private final List<IOException> reasons = new ArrayList<>();
   private final List<Activity> disturbances = new ArrayList<>();
@@ -87,9 +87,9 @@ final class PausedRestoreTest {
 
     assertThat(plan.schedule().expectedLength().toSeconds()).isBetween(37L, 42L);
     assertThat(plan.warnings()).singleElement().isInstanceOf(TargetWarning.SlowUpload.class);
-    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(1)).toMillis())
+    assertThat(plan.schedule().network().backlogAfter(Duration.ofSeconds(1)).toMillis())
         .isBetween(1_600L, 1_700L);
-    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(33))).isZero();
+    assertThat(plan.schedule().network().backlogAfter(Duration.ofSeconds(33))).isZero();
   }
 
   @Test
@@ -97,10 +97,10 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
     List<Instant> times = new ArrayList<>();
-    actions.put(Stage.PAUSING, () -> times.add(cluster.time().clock().instant()));
-    cluster.onDownload(() -> times.add(cluster.time().clock().instant()));
+    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.polling().clock().instant()));
+    cluster.onDownload(() -> times.add(cluster.polling().clock().instant()));
 
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
 
     assertThat(Duration.between(times.get(0), times.get(1))).isLessThan(Duration.ofSeconds(6));
   }
@@ -109,14 +109,14 @@ final class PausedRestoreTest {
   void newerServerOnlyGivesAWarning() throws Exception {
     cluster.upgradeTo("9.1.0");
     assertThat(plan().warnings()).singleElement().isInstanceOf(TargetWarning.UntestedServer.class);
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
   }
 
   @Test
   void lengthLeavesOutTheWaitBeforeThePause() throws Exception {
     PausePlan plan = plan();
     runFor(Duration.ofSeconds(60));
-    actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
+    actions.put(RestoreStage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
     assertThat(run(plan, false).length()).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
   }
 
@@ -134,43 +134,47 @@ final class PausedRestoreTest {
   /** Another thread writes the backup. */
   @Test
   void nothingIsSentWithoutTheBackup() throws Exception {
-    actions.put(Stage.PAUSING, () -> folder.resolve("backup.snap").toFile().delete());
+    actions.put(RestoreStage.PAUSING, () -> folder.resolve("backup.snap").toFile().delete());
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).isInstanceOf(NoSuchFileException.class);
-    assertThat(stages).doesNotContain(Stage.SENDING);
-    assertEnded(result, Effect.UNCHANGED);
+    assertThat(stages).doesNotContain(RestoreStage.SENDING);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   @Test
   void quietClusterIsRestoredOnce() throws Exception {
     PauseResult result = run(false);
-    assertEnded(result, Effect.APPLIED);
+    assertEnded(result, RestoreEffect.APPLIED);
     assertThat(result.failure()).isEmpty();
     assertThat(stages)
-        .containsExactly(Stage.PAUSING, Stage.SENDING, Stage.APPLYING, Stage.ENDING_PAUSE);
+        .containsExactly(
+            RestoreStage.PAUSING,
+            RestoreStage.SENDING,
+            RestoreStage.APPLYING,
+            RestoreStage.ENDING_PAUSE);
   }
 
   @Test
   void snapshotWaitsForARequestThatBeganBeforeThePause() throws Exception {
-    actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
+    actions.put(RestoreStage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
     cluster.onDownload(() -> assertThat(cluster.running()).isEmpty());
 
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
 
-    assertThat(stages).doesNotContain(Stage.REPEATING);
+    assertThat(stages).doesNotContain(RestoreStage.REPEATING);
     assertThat(pausedFor).isGreaterThan(Duration.ofSeconds(10));
   }
 
   @Test
   void requestThatPassesThePauseNeedsAnotherSnapshot() throws Exception {
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           actions.clear();
           runFor(Duration.ofSeconds(12));
         });
-    assertEnded(run(false), Effect.APPLIED);
-    assertThat(stages).containsOnlyOnce(Stage.REPEATING, Stage.APPLYING);
+    assertEnded(run(false), RestoreEffect.APPLIED);
+    assertThat(stages).containsOnlyOnce(RestoreStage.REPEATING, RestoreStage.APPLYING);
   }
 
   @Test
@@ -184,39 +188,39 @@ final class PausedRestoreTest {
 
   @Test
   void requestWithoutEndThatPassesThePauseChangesNothing() throws Exception {
-    actions.put(Stage.PAUSING, () -> cluster.running().put("id", "sys/monitor"));
+    actions.put(RestoreStage.PAUSING, () -> cluster.running().put("id", "sys/monitor"));
     PauseResult result = run(true);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("PUT sys/monitor");
-    assertEnded(result, Effect.UNCHANGED);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   @Test
   void writesInEachAttemptChangeNothing() throws Exception {
-    actions.put(Stage.SENDING, cluster::write);
+    actions.put(RestoreStage.SENDING, cluster::write);
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("--allow-lost-writes");
-    assertEnded(result, Effect.UNCHANGED);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   @Test
   void writesThatMayBeLostAreCountedAndNamed() throws Exception {
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           cluster.write();
           runFor(Duration.ofSeconds(15));
         });
     PauseResult result = run(true);
-    assertEnded(result, Effect.APPLIED);
+    assertEnded(result, RestoreEffect.APPLIED);
     assertThat(result.activity().writes()).containsExactly("secret/ (1 request)");
-    assertThat(result.activity().requests()).containsExactly("PUT " + SLOW);
+    assertThat(result.activity().inFlightRequests()).containsExactly("PUT " + SLOW);
   }
 
   @Test
   void expiriesDontDisturbABusyCluster() throws Exception {
     makeBusy(Map.of());
     PauseResult result = run(false);
-    assertEnded(result, Effect.APPLIED);
+    assertEnded(result, RestoreEffect.APPLIED);
     assertThat(disturbances).isEmpty();
     assertThat(result.hasLostWrites()).isFalse();
     assertThat(result.length()).isLessThanOrEqualTo(Duration.ofSeconds(12));
@@ -224,10 +228,10 @@ final class PausedRestoreTest {
 
   @Test
   void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
-    Instant tick = cluster.time().clock().instant();
+    Instant tick = cluster.polling().clock().instant();
     List<Long> stops = recordStopsAfter(tick);
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           // Without the guard, the stop would come 150 ms before a tick.
           cluster.skip(Duration.ofMillis(4_000 - 150 - millisFromTickToStop(tick)));
@@ -236,7 +240,7 @@ final class PausedRestoreTest {
           }
         });
 
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
     assertThat(disturbances).hasSize(1);
     assertThat(stops.getFirst()).isBetween(50L, 1_750L);
   }
@@ -250,7 +254,7 @@ final class PausedRestoreTest {
 
     PauseResult result = run(false);
 
-    assertEnded(result, Effect.APPLIED);
+    assertEnded(result, RestoreEffect.APPLIED);
     assertThat(stops.getFirst()).isBetween(50L, 1_750L);
     assertThat(result.length()).isLessThan(Duration.ofSeconds(15));
   }
@@ -266,7 +270,7 @@ final class PausedRestoreTest {
   }
 
   private long millisFromTickToStop(Instant tick) {
-    return (Duration.between(tick, cluster.time().clock().instant()).toMillis() + 500) % 2_000;
+    return (Duration.between(tick, cluster.polling().clock().instant()).toMillis() + 500) % 2_000;
   }
 
   @Test
@@ -280,13 +284,14 @@ final class PausedRestoreTest {
   void writeWhileTheCommandWaitsForTheCountersIsNoticed() throws Exception {
     makeBusy(Map.of());
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           cluster.writeByItself();
           cluster.after(Duration.ofSeconds(9), cluster::write);
         });
-    actions.put(Stage.REPEATING, () -> actions.put(Stage.SENDING, cluster::writeByItself));
-    assertEnded(run(false), Effect.APPLIED);
+    actions.put(
+        RestoreStage.REPEATING, () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
+    assertEnded(run(false), RestoreEffect.APPLIED);
     assertThat(disturbances).flatMap(Activity::writes).containsExactly("secret/ (1 request)");
   }
 
@@ -299,13 +304,13 @@ final class PausedRestoreTest {
           cluster.write();
         };
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           actions.clear();
           cluster.writeByItself();
           cluster.after(Duration.ofSeconds(9), stall);
         });
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
     assertThat(disturbances).hasSize(1);
   }
 
@@ -313,7 +318,7 @@ final class PausedRestoreTest {
   void endIsWithheldIfTheLeaderChangesWhileTheCountersAreAwaited() throws Exception {
     makeBusy(Map.of());
     actions.put(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           cluster.writeByItself();
           cluster.after(Duration.ofSeconds(5), () -> cluster.elect(1));
@@ -322,14 +327,14 @@ final class PausedRestoreTest {
     PauseResult result = run(true);
 
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("no longer the leader");
-    assertEnded(result, Effect.UNCHANGED);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   @Test
   void indexDecidesIfTheCountersFailDuringThePause() throws Exception {
     makeBusy(Map.of());
     cluster.onDownload(cluster::hideMetrics);
-    assertEnded(run(false), Effect.UNCHANGED);
+    assertEnded(run(false), RestoreEffect.UNCHANGED);
     assertThat(disturbances).map(Activity::unknownWrites).containsExactly(1L, 1L, 1L);
   }
 
@@ -340,8 +345,8 @@ final class PausedRestoreTest {
     // The snapshot of the pause has the time of the following rotation.
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofHours(1))));
     List<Instant> paused = new ArrayList<>();
-    actions.put(Stage.PAUSING, () -> paused.add(cluster.time().clock().instant()));
-    assertEnded(run(plan, false), Effect.APPLIED);
+    actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.polling().clock().instant()));
+    assertEnded(run(plan, false), RestoreEffect.APPLIED);
     assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
   }
 
@@ -350,15 +355,15 @@ final class PausedRestoreTest {
     makeBusy(ldapRoleDueIn(Duration.ofHours(1)));
     PausePlan plan = plan();
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofSeconds(10))));
-    assertEnded(run(plan, false), Effect.UNCHANGED);
+    assertEnded(run(plan, false), RestoreEffect.UNCHANGED);
     assertThat(disturbances.getFirst().writes()).containsExactly("ldap/static-role/app (rotation)");
   }
 
   @Test
   void planSaysIfRequestsAreHidden() throws Exception {
     cluster.hideRequests();
-    assertThat(plan().seesRequests()).isFalse();
-    assertEnded(run(false), Effect.APPLIED);
+    assertThat(plan().canListInFlightRequests()).isFalse();
+    assertEnded(run(false), RestoreEffect.APPLIED);
   }
 
   @Test
@@ -375,7 +380,7 @@ final class PausedRestoreTest {
     cluster.onDownload(() -> cluster.data().put("sys/quotas/config", Json.of()));
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("or with 'end-pause'");
-    assertEnded(result, Effect.UNCHANGED);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   @Test
@@ -398,7 +403,7 @@ final class PausedRestoreTest {
       cluster.after(Duration.ofSeconds(4), () -> cluster.skip(Duration.ofMinutes(1)));
     });
     actions.put(
-        Stage.ENDING_PAUSE,
+        RestoreStage.ENDING_PAUSE,
         () -> cluster.after(Duration.ofSeconds(8), () -> cluster.skip(Duration.ofMinutes(5))));
 
     PauseResult result = run(false);
@@ -412,13 +417,13 @@ final class PausedRestoreTest {
   @ValueSource(strings = {"GET", "(POST|PUT|DELETE)"})
   void deniedEndIsReportedOnceAndRetried(String methods) throws Exception {
     actions.put(
-        Stage.ENDING_PAUSE,
+        RestoreStage.ENDING_PAUSE,
         () -> {
           cluster.deny(methods + " sys/quotas/");
           cluster.after(Duration.ofSeconds(5), cluster::allowAll);
         });
 
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
 
     assertThat(reasons).singleElement().isInstanceOf(VaultException.PermissionDenied.class);
   }
@@ -426,33 +431,33 @@ final class PausedRestoreTest {
   @Test
   void deniedEndIsReportedAfterAnotherFailure() throws Exception {
     actions.put(
-        Stage.ENDING_PAUSE,
+        RestoreStage.ENDING_PAUSE,
         () -> {
           cluster.failAudit();
           cluster.after(Duration.ofSeconds(3), () -> cluster.deny("GET sys/quotas/"));
           cluster.after(Duration.ofSeconds(6), cluster::allowAll);
         });
 
-    assertEnded(run(false), Effect.APPLIED);
+    assertEnded(run(false), RestoreEffect.APPLIED);
 
     assertThat(reasons).hasSize(2).last().isInstanceOf(VaultException.PermissionDenied.class);
   }
 
   @Test
   void interruptionEndsThePause() throws Exception {
-    actions.put(Stage.SENDING, () -> Thread.currentThread().interrupt());
+    actions.put(RestoreStage.SENDING, () -> Thread.currentThread().interrupt());
     PauseResult result = run(false);
     assertThat(result.failure()).containsInstanceOf(InterruptedException.class);
-    assertEnded(result, Effect.UNCHANGED);
+    assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
   /** The process ends 25 s after Ctrl-C. */
   @Test
   void interruptionGivesUpInTimeToSaySo() throws Exception {
-    actions.put(Stage.SENDING, () -> cluster.stop(0));
-    actions.put(Stage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
+    actions.put(RestoreStage.SENDING, () -> cluster.stop(0));
+    actions.put(RestoreStage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
     assertThat(run(false).pause()).isEqualTo(PauseState.UNKNOWN);
-    assertThat(stages).endsWith(Stage.ENDING_PAUSE_FIRST);
+    assertThat(stages).endsWith(RestoreStage.ENDING_PAUSE_FIRST);
     assertThat(pausedFor).isLessThan(Duration.ofSeconds(15));
   }
 
@@ -463,8 +468,8 @@ final class PausedRestoreTest {
         "sys/expire/id/db/creds/app/1", Json.of("expire_time", takenAt.plusSeconds(30).toString()));
     archive = OpenableSnapshots.archiveWith(records);
     cluster.serve(archive);
-    cluster.skip(Duration.between(cluster.time().clock().instant(), takenAt));
-    actions.put(Stage.SENDING, cluster::writeByItself);
+    cluster.skip(Duration.between(cluster.polling().clock().instant(), takenAt));
+    actions.put(RestoreStage.SENDING, cluster::writeByItself);
   }
 
   private static Map<String, JsonObject> ldapRoleDueIn(Duration time) {
@@ -485,9 +490,9 @@ final class PausedRestoreTest {
         });
   }
 
-  private void assertEnded(PauseResult result, Effect effect) throws Exception {
+  private void assertEnded(PauseResult result, RestoreEffect effect) throws Exception {
     assertThat(result.effect()).as(result::toString).isEqualTo(effect);
-    assertThat(cluster.restores()).isEqualTo(effect == Effect.UNCHANGED ? 0 : 1);
+    assertThat(cluster.restores()).isEqualTo(effect == RestoreEffect.UNCHANGED ? 0 : 1);
     assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
     assertThat(RateLimits.read(DataApi.of(cluster.session(), "")).limits()).isEmpty();
     assertThat(ClientPause.find(DataApi.of(cluster.session(), ""))).isEmpty();
@@ -512,7 +517,7 @@ final class PausedRestoreTest {
             sizeBytes),
         older,
         new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
-        cluster.time());
+        cluster.polling());
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {
@@ -522,38 +527,38 @@ final class PausedRestoreTest {
   private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
     Path backup = Files.createFile(folder.resolve("backup.snap"));
     PausePlan chosen = mayLoseWrites ? plan.allowingLostWrites() : plan;
-    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.time())
+    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.polling())
         .run(new PausedRestore.Options("ann", backup, folder));
   }
 
   private final class Listener implements PauseListener {
     @Override
-    public void reached(Stage stage) {
+    public void onStage(RestoreStage stage) {
       stages.add(stage);
       actions.getOrDefault(stage, () -> {}).run();
     }
 
     @Override
-    public void unguarded() {}
+    public void onDeadlockGuardUnavailable() {}
 
     @Override
-    public void waitsFor(List<String> requests) {}
+    public void onWaitingForRequests(List<String> requests) {}
 
     @Override
-    public void postponed(Duration time) {}
+    public void onPostponed(Duration time) {}
 
     @Override
-    public void disturbedBy(Activity activity) {
+    public void onAttemptAborted(Activity activity) {
       disturbances.add(activity);
     }
 
     @Override
-    public void pausedFor(Duration time) {
+    public void onPausedFor(Duration time) {
       pausedFor = time;
     }
 
     @Override
-    public void cannotEndYet(Optional<Exception> first, IOException reason) {
+    public void onCannotEndYet(Optional<Exception> first, IOException reason) {
       reported.add(first);
       reasons.add(reason);
     }

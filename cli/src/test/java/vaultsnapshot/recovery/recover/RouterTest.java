@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -104,7 +104,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
             Selection.of(List.of(wanted)),
             Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
-            options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of(),
+            options.contains("--whole") ? Set.of(RecoverOption.WHOLE) : Set.of(),
             SecretChoice.NONE);
     try {
       return describe(
@@ -151,7 +151,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
-    public boolean isOlderAndLacks(NamespacedMount engine, Optional<String> record) {
+    public boolean runsOlderVersionWithout(NamespacedMount engine, Optional<String> record) {
       return false;
     }
   }

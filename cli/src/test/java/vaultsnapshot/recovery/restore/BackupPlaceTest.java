@@ -22,7 +22,7 @@ final class BackupPlaceTest {
           OTHER_CLUSTER, true,        true,   true,       NONE
           """)
   void backupNeverGoesIntoAFolderThatMayBeAnotherClusters(
-      ClusterComparison.Source source,
+      ClusterComparison.SourceRelation source,
       boolean newCluster,
       boolean wanted,
       boolean ownFolder,

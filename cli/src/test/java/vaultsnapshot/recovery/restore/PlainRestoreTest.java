@@ -11,7 +11,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.edit.Declarations;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.support.plans.Comparisons;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -20,7 +20,7 @@ final class PlainRestoreTest {
   @Test
   void conflictsAreRemovedEvenIfTheRecoveryKeysCantBeKept() throws Exception {
     ClusterComparison rekeyed =
-        Comparisons.of(ClusterComparison.Source.TARGET, "vault-1.15.3-awskms", false);
+        Comparisons.of(ClusterComparison.SourceRelation.TARGET, "vault-1.15.3-awskms", false);
     OpenSnapshot snapshot =
         OpenableSnapshots.openBaoWith(
             Map.of(
@@ -34,12 +34,13 @@ final class PlainRestoreTest {
             0,
             new RewriteReport(),
             false);
-    SkippedChecks checks = new SkippedChecks();
+    OptionalChecks checks = new OptionalChecks();
 
     PlainRestore fitted =
-        plain.fittedTo(Declarations.NONE, snapshot, Optional.of(withoutRecoveryKey), checks);
+        plain.withoutConflictsWith(
+            ConfigFileDeclarations.NONE, snapshot, Optional.of(withoutRecoveryKey), checks);
 
-    assertThat(checks.reason().orElseThrow()).contains("no recovery key");
+    assertThat(checks.firstSkipReason().orElseThrow()).contains("no recovery key");
     assertThat(fitted.keepsRecoveryKeys()).isFalse();
     assertThat(fitted.report().leftOut()).singleElement().asString().contains("sys/audit/old/");
   }

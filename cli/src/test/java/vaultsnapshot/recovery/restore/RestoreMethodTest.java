@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.support.plans.Comparisons;
 
 final class RestoreMethodTest {
@@ -26,15 +26,15 @@ final class RestoreMethodTest {
           OTHER_CLUSTER, static,        true,        RUNS,        true,        REWRITTEN
           """)
   void methodDependsOnSourceSealAndAnswer(
-      ClusterComparison.Source source,
+      ClusterComparison.SourceRelation source,
       String seal,
       boolean newCluster,
-      OldCluster oldCluster,
+      SourceClusterState sourceState,
       boolean mayUseKms,
       RestoreMethod expected)
       throws Exception {
     ClusterComparison comparison = Comparisons.of(source, seal, newCluster);
 
-    assertThat(RestoreMethod.choose(comparison, oldCluster, _ -> mayUseKms)).isEqualTo(expected);
+    assertThat(RestoreMethod.choose(comparison, sourceState, _ -> mayUseKms)).isEqualTo(expected);
   }
 }

@@ -76,7 +76,7 @@ final class VersionChecksTest {
             simulated.hostNames(),
             simulated.contents(),
             simulated.seal(),
-            simulated.keys(),
+            simulated.keyFingerprints(),
             newest,
             Set.of(),
             simulated.plugins());
@@ -89,10 +89,10 @@ final class VersionChecksTest {
   }
 
   private static ServerVersion vault(String number) {
-    return new ServerVersion(false, Optional.empty()).reporting(number);
+    return new ServerVersion(false, Optional.empty()).withReportedVersion(number);
   }
 
   private static ServerVersion openBao(String number) {
-    return new ServerVersion(true, Optional.empty()).reporting(number);
+    return new ServerVersion(true, Optional.empty()).withReportedVersion(number);
   }
 }

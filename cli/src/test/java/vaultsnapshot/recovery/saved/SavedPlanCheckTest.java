@@ -20,16 +20,16 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -61,11 +61,11 @@ final class SavedPlanCheckTest {
   }
 
   private static PlannedChange create(String path, Note... notes) {
-    return change(Action.CREATE, path, 0).noting(List.of(notes));
+    return change(Action.CREATE, path, 0).withNotes(List.of(notes));
   }
 
   private static PlannedChange update(String path, Note... notes) {
-    return change(Action.UPDATE, path, 1).noting(List.of(notes));
+    return change(Action.UPDATE, path, 1).withNotes(List.of(notes));
   }
 
   private static PlannedChange role(String name, boolean pause, String... secretIds) {
@@ -97,7 +97,8 @@ final class SavedPlanCheckTest {
         saved.changes().stream()
             .collect(
                 Collectors.toMap(
-                    PlannedChange::path, each -> MACS.ofChange(each.path(), each.state())));
+                    PlannedChange::path,
+                    each -> MACS.ofChange(each.path(), each.liveValuesHash())));
     return new SavedPlanCheck(
         new ApprovedPlan(
             saved,
@@ -121,11 +122,11 @@ final class SavedPlanCheckTest {
 
   /** Plans again as a planner would whose items are independent. */
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
-    PathsLeftOut withheld = check(saved).findUnlisted(fresh);
+    PathsLeftOut leftOut = check(saved).findUnlisted(fresh);
     Plan limited =
         new Plan(
-            fresh.changes().stream().filter(each -> !withheld.contains(each.path())).toList(),
-            fresh.skipped().stream().filter(each -> !withheld.contains(each.path())).toList(),
+            fresh.changes().stream().filter(each -> !leftOut.contains(each.path())).toList(),
+            fresh.skipped().stream().filter(each -> !leftOut.contains(each.path())).toList(),
             fresh.notices(),
             0);
     return check(saved).findOutdated(fresh, coverage, limited).stream()
@@ -150,7 +151,7 @@ final class SavedPlanCheckTest {
       String version, Action action, String field, boolean applies) throws Exception {
     isLegacy = version.equals("0.3");
     isOfVersion04 = version.equals("0.4");
-    FieldDiff unlisted = new FieldDiff.Members(field, List.of(), List.of("any"));
+    FieldDiff unlisted = new FieldDiff.Elements(field, List.of(), List.of("any"));
 
     assertThat(covers(change(action, "role", 0), change(action, "role", 0, unlisted)))
         .isEqualTo(applies);
@@ -164,8 +165,8 @@ final class SavedPlanCheckTest {
     ReviewedFacts current = reviewing(fresh);
 
     assertThat(covers(bare, fresh)).isTrue();
-    assertThat(current.cover(fresh, fresh)).isTrue();
-    assertThat(current.cover(bare, fresh)).isFalse();
+    assertThat(current.wasReviewed(fresh, fresh)).isTrue();
+    assertThat(current.wasReviewed(bare, fresh)).isFalse();
   }
 
   @ParameterizedTest
@@ -176,13 +177,13 @@ final class SavedPlanCheckTest {
     PlannedChange hidden =
         change(action, "config", 0, new FieldDiff.Sensitive(name, FieldDiff.Edit.ADD));
     PlannedChange fresh =
-        change(action, "config", 0, new FieldDiff.Members(name, List.of(), List.of("admin")));
+        change(action, "config", 0, new FieldDiff.Elements(name, List.of(), List.of("admin")));
 
     assertThat(covers(hidden, fresh)).isTrue();
     assertThat(covers(bare, fresh)).isEqualTo(action == Action.CREATE);
-    assertThat(reviewing(fresh).cover(fresh, fresh)).isTrue();
-    assertThat(reviewing(fresh).cover(hidden, fresh)).isFalse();
-    assertThat(reviewing(fresh).cover(bare, fresh)).isFalse();
+    assertThat(reviewing(fresh).wasReviewed(fresh, fresh)).isTrue();
+    assertThat(reviewing(fresh).wasReviewed(hidden, fresh)).isFalse();
+    assertThat(reviewing(fresh).wasReviewed(bare, fresh)).isFalse();
   }
 
   @Test
@@ -205,7 +206,7 @@ final class SavedPlanCheckTest {
   void everyFieldAndListElementMustBeListed() throws Exception {
     BiFunction<List<String>, List<String>, PlannedChange> members =
         (removed, added) ->
-            change(Action.UPDATE, "a", 1, new FieldDiff.Members("members", removed, added));
+            change(Action.UPDATE, "a", 1, new FieldDiff.Elements("members", removed, added));
     PlannedChange saved = members.apply(List.of("bob"), List.of("ann", "eve"));
 
     assertThat(covers(saved, members.apply(List.of(), List.of("eve")))).isTrue();
@@ -227,7 +228,7 @@ final class SavedPlanCheckTest {
 
   @Test
   void everyNoteMustBeListedWithItsValues() throws Exception {
-    assertThat(covers(update("a"), update("a", Omission.MFA_SECRETS.note()))).isFalse();
+    assertThat(covers(update("a"), update("a", IntendedOmission.MFA_SECRETS.note()))).isFalse();
     assertThat(
             covers(
                 update("a", SideEffect.EVICTS_VERSIONS.note(1)),
@@ -235,8 +236,8 @@ final class SavedPlanCheckTest {
         .isFalse();
     assertThat(
             covers(
-                update("a", SideEffect.IN_MOVED_MOUNT.about(KV)),
-                update("a", SideEffect.IN_MOVED_MOUNT.about(KV.resolve("b/")))))
+                update("a", SideEffect.IN_MOVED_MOUNT.noteAbout(KV)),
+                update("a", SideEffect.IN_MOVED_MOUNT.noteAbout(KV.resolve("b/")))))
         .isFalse();
     assertThat(
             covers(
@@ -280,7 +281,7 @@ final class SavedPlanCheckTest {
   @Test
   void pauseCountsForTheWholePlan() throws Exception {
     assertThat(outdated(plan(role("a", false)), plan(role("a", true))))
-        .containsExactly(Problem.NEEDS_NEW_PAUSE);
+        .containsExactly(ItemProblem.NEEDS_NEW_PAUSE);
     assertThat(
             outdated(
                 plan(role("a", true), role("b", false)), plan(role("a", false), role("b", true))))
@@ -290,7 +291,7 @@ final class SavedPlanCheckTest {
   @Test
   void secretWithOnlyItsMetadataCountsAsMissing() throws Exception {
     PlannedChange bare =
-        change(Action.CREATE, "a", 7).noting(List.of(SideEffect.HAS_NO_VERSION.note()));
+        change(Action.CREATE, "a", 7).withNotes(List.of(SideEffect.HAS_NO_VERSION.note()));
 
     assertThat(covers(create("a"), bare)).isTrue();
     assertThat(covers(bare, bare)).isTrue();
@@ -307,7 +308,7 @@ final class SavedPlanCheckTest {
         .isNotEmpty();
     coverage = _ -> false;
     assertThat(outdated(plan(create("kv/a")), plan()))
-        .containsExactly(Problem.NEEDS_UNLISTED_CHANGE);
+        .containsExactly(ItemProblem.NEEDS_UNLISTED_CHANGE);
   }
 
   @Test
@@ -315,7 +316,8 @@ final class SavedPlanCheckTest {
     PlannedChange whole = create("kv/", SideEffect.WHOLE_MOUNT.note("kv"));
 
     assertThat(covers(whole, create("kv/a"))).isFalse();
-    assertThat(outdated(plan(whole), skipping("kv/a", Category.KEPT, Omission.DIFFERS.note())))
+    assertThat(
+            outdated(plan(whole), skipping("kv/a", Category.KEPT, IntendedOmission.DIFFERS.note())))
         .isNotEmpty();
     assertThat(outdated(plan(whole, create("kv/a")), plan(create("kv/a")))).isEmpty();
     assertThat(covers(create("kv/"), create("kv/a"))).isTrue();
@@ -329,7 +331,7 @@ final class SavedPlanCheckTest {
         plan(
             update("moved/a"),
             change(Action.MOVE, "kv/", 1)
-                .noting(List.of(SideEffect.MOVES_MOUNT.about(new FullPath("moved/")))));
+                .withNotes(List.of(SideEffect.MOVES_MOUNT.noteAbout(new FullPath("moved/")))));
     coverage = KV::contains;
 
     assertThat(outdated(saved, plan())).isEmpty();
@@ -349,20 +351,23 @@ final class SavedPlanCheckTest {
                 conflict,
                 skipping(
                     "a", Category.CONFLICT, MergeSkipReason.EDITED_LATER.note("ttl", "policies"))))
-        .containsExactly(Problem.CHANGED_SINCE_SAVED);
+        .containsExactly(ItemProblem.CHANGED_SINCE_SAVED);
     assertThat(outdated(plan(create("a")), otherPassword)).isNotEmpty();
     assertThat(outdated(plan(create("a", SideEffect.ROTATES_PASSWORD.note())), otherPassword))
         .isEmpty();
   }
 
   @ParameterizedTest
-  @EnumSource(Omission.class)
-  void newOmissionOutdatesAnUpdate(Omission omission) throws Exception {
+  @EnumSource(IntendedOmission.class)
+  void newOmissionOutdatesAnUpdate(IntendedOmission omission) throws Exception {
     Plan skipped = skipping("a", Category.OMITTED, omission.note());
 
     assertThat(outdated(plan(update("a")), skipped).isEmpty())
         .isEqualTo(
-            Set.of(Omission.ADDED, Omission.UNREADABLE_LIMITS, Omission.CYCLIC_SUBGROUPS)
+            Set.of(
+                    IntendedOmission.ADDED,
+                    IntendedOmission.UNREADABLE_LIMITS,
+                    IntendedOmission.CYCLIC_SUBGROUPS)
                 .contains(omission));
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();
   }
@@ -371,19 +376,20 @@ final class SavedPlanCheckTest {
   void changeThatOnlyTheLimitedPlanHasIsRefused() throws Exception {
     assertThat(check(plan()).findOutdated(plan(), coverage, plan(create("a"))))
         .singleElement()
-        .matches(skip -> skip.has(Problem.NOT_IN_SAVED_PLAN));
+        .matches(skip -> skip.hasReason(ItemProblem.NOT_IN_SAVED_PLAN));
   }
 
   @Test
   void replacedMountMustBeListed() throws Exception {
     Plan plan = plan(create("kv/a"));
-    Plan replaced = plan.withNotices(List.of(Notice.DIFFERENT_ENGINE.about(KV)));
-    Plan enabling = plan.withNotices(List.of(Notice.ENABLES_ENGINE.about(KV, "command")));
+    Plan replaced = plan.withNotices(List.of(PlanNotice.DIFFERENT_ENGINE.noteAbout(KV)));
+    Plan enabling = plan.withNotices(List.of(PlanNotice.ENABLES_ENGINE.noteAbout(KV, "command")));
 
-    assertThat(outdated(plan, replaced)).containsExactly(Problem.CHANGED_SINCE_SAVED);
+    assertThat(outdated(plan, replaced)).containsExactly(ItemProblem.CHANGED_SINCE_SAVED);
     assertThat(outdated(replaced, enabling)).isNotEmpty();
     assertThat(outdated(enabling, replaced)).isEmpty();
-    assertThat(outdated(plan, plan.withNotices(List.of(Notice.AFFECTS_OWN_TOKEN.about(KV)))))
+    assertThat(
+            outdated(plan, plan.withNotices(List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(KV)))))
         .isEmpty();
   }
 
@@ -397,7 +403,7 @@ final class SavedPlanCheckTest {
 
     assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.NOTHING);
     assertThat(outdated(saved, fresh)).isEmpty();
-    assertThat(check(plan(update("kv/config"))).findUnlisted(fresh).unlisted()).hasSize(2);
+    assertThat(check(plan(update("kv/config"))).findUnlisted(fresh).notInSavedPlan()).hasSize(2);
     excluded = Set.of(KV.resolve("a/b"));
     assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.excluding(excluded));
   }
@@ -429,7 +435,10 @@ final class SavedPlanCheckTest {
   void notesThatOlderFilesLackDoNotOutdateThem() throws Exception {
     Plan fresh =
         plan(update("group", SideEffect.LOSES_POLICIES.note("later")))
-            .withNotices(List.of(Notice.KV_EXPIRY_CHANGED.about(KV), Notice.WAS_KV_V1.about(KV)));
+            .withNotices(
+                List.of(
+                    PlanNotice.KV_EXPIRY_CHANGED.noteAbout(KV),
+                    PlanNotice.WAS_KV_V1.noteAbout(KV)));
 
     assertThat(outdated(plan(update("group")), fresh)).isEmpty();
   }
@@ -438,7 +447,7 @@ final class SavedPlanCheckTest {
   void safeguardOfARevertOutdatesNoPlan() throws Exception {
     Plan saved = plan(update("login"), update("kv/a"));
     Note credentials = MergeSkipReason.BOUND_TO_RUN_CREDENTIALS.note();
-    Note denial = MergeSkipReason.KEPT_IN_DENYING_GROUP.about(new FullPath("group"));
+    Note denial = MergeSkipReason.KEPT_IN_DENYING_GROUP.noteAbout(new FullPath("group"));
 
     assertThat(outdated(saved, skipping("login", Category.CONFLICT, credentials, update("kv/a"))))
         .isEmpty();
@@ -452,11 +461,12 @@ final class SavedPlanCheckTest {
   }
 
   private static PlannedChange replace(FieldDiff... comparison) {
-    return change(Action.REPLACE, "group", 1).replacing(Optional.of(List.of(comparison)));
+    return change(Action.REPLACE, "group", 1)
+        .withDiffFromReplacedItem(Optional.of(List.of(comparison)));
   }
 
   private static FieldDiff removing(String field, String... elements) {
-    return new FieldDiff.Members(field, List.of(elements), List.of());
+    return new FieldDiff.Elements(field, List.of(elements), List.of());
   }
 
   @Test
@@ -485,20 +495,20 @@ final class SavedPlanCheckTest {
 
     assertThat(check(plan(update("a", listed))).findOutdated(fresh, coverage, fresh))
         .flatExtracting(Skip::reasons)
-        .containsExactly(Problem.CHANGED_SINCE_SAVED.note(), loss);
+        .containsExactly(ItemProblem.CHANGED_SINCE_SAVED.note(), loss);
   }
 
   /** A run whose changes are independent, and that gains the follow-ups when it is limited. */
-  private record SampleRun(Plan plan, ComparedPaths coverage, List<PlannedChange> followUps)
+  private record SampleRun(Plan plan, ComparedPaths comparedPaths, List<PlannedChange> followUps)
       implements Replannable<SampleRun> {
     @Override
-    public SampleRun withholding(PathsLeftOut paths) {
+    public SampleRun leavingOut(PathsLeftOut paths) {
       List<PlannedChange> rest =
           plan.changes().stream().filter(each -> !paths.contains(each.path())).toList();
       return new SampleRun(
           Plan.of(
               Stream.concat(rest.stream(), followUps.stream()).toList(), List.of(), List.of(), 0),
-          coverage,
+          comparedPaths,
           List.of());
     }
   }
@@ -510,8 +520,8 @@ final class SavedPlanCheckTest {
             "conflict", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note(), update("listed"));
     Plan fresh = plan(update("listed"), update("conflict"), update("new"));
 
-    LimitedRun<SampleRun> limited =
-        LimitedRun.of(new SampleRun(fresh, coverage, List.of()), check(saved));
+    RunLimitedToSavedPlan<SampleRun> limited =
+        RunLimitedToSavedPlan.of(new SampleRun(fresh, coverage, List.of()), check(saved));
 
     assertThat(limited.run().plan()).isEqualTo(plan(update("listed")));
     assertThat(limited.outdated()).isEmpty();
@@ -519,25 +529,28 @@ final class SavedPlanCheckTest {
     assertThat(limited.unresolved())
         .containsExactly(
             new Skip(
-                new FullPath("conflict"), Category.CONFLICT, Problem.NOT_IN_SAVED_PLAN.note()));
+                new FullPath("conflict"), Category.CONFLICT, ItemProblem.NOT_IN_SAVED_PLAN.note()));
   }
 
   @Test
   void conflictThatWasRepairedByHandIsResolved() throws Exception {
     Plan saved = skipping("a", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note());
 
-    assertThat(LimitedRun.of(new SampleRun(plan(), coverage, List.of()), check(saved)).unresolved())
+    assertThat(
+            RunLimitedToSavedPlan.of(new SampleRun(plan(), coverage, List.of()), check(saved))
+                .unresolved())
         .isEmpty();
   }
 
   @Test
   void macCoversTheStateAndTheContentsOfAMountThatMovesAside() {
-    PlannedChange reviewed = update("kv/").movingAside(Optional.of(new MountHash("a", "b")));
-    PlannedChange edited = update("kv/").movingAside(Optional.of(new MountHash("c", "d")));
+    PlannedChange reviewed = update("kv/").withMovedContents(Optional.of(new MountHash("a", "b")));
+    PlannedChange edited = update("kv/").withMovedContents(Optional.of(new MountHash("c", "d")));
 
-    assertThat(reviewing(reviewed).cover(reviewed, reviewed)).isTrue();
-    assertThat(reviewing(reviewed).cover(reviewed, edited)).isFalse();
-    assertThat(reviewing(update("a")).cover(update("a"), change(Action.UPDATE, "a", 2))).isFalse();
+    assertThat(reviewing(reviewed).wasReviewed(reviewed, reviewed)).isTrue();
+    assertThat(reviewing(reviewed).wasReviewed(reviewed, edited)).isFalse();
+    assertThat(reviewing(update("a")).wasReviewed(update("a"), change(Action.UPDATE, "a", 2)))
+        .isFalse();
   }
 
   @Test
@@ -550,6 +563,6 @@ final class SavedPlanCheckTest {
     Plan followUp = plan(update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
     SampleRun run = new SampleRun(plan(update("pki/issuer/root")), coverage, followUp.changes());
 
-    assertThat(LimitedRun.of(run, check(plan(create("pki/")))).unlisted()).isEmpty();
+    assertThat(RunLimitedToSavedPlan.of(run, check(plan(create("pki/")))).unlisted()).isEmpty();
   }
 }

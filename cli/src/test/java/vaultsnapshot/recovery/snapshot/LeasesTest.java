@@ -44,9 +44,10 @@ final class LeasesTest {
             new Lease(
                 true, "", "auth/approle/login/ha", Optional.of("web"), Optional.of(END), true));
     assertThat(found)
-        .extracting(Lease::role)
+        .extracting(Lease::groupLabel)
         .containsExactly("team/db/creds/app", "auth/approle/login (role web)");
-    assertThat(found).allMatch(lease -> lease.endsBy(END) && !lease.endsBy(END.minusMillis(1)));
+    assertThat(found)
+        .allMatch(lease -> lease.expiresBy(END) && !lease.expiresBy(END.minusMillis(1)));
   }
 
   @Test
@@ -58,7 +59,7 @@ final class LeasesTest {
   void leaseWithoutEndIsNeitherRenewedNorOver() throws Exception {
     JsonObject stored = token("auth/token/create");
     stored.addProperty("expire_time", "0001-01-01T00:00:00Z");
-    assertThat(read(stored).endsBy(Instant.MAX)).isFalse();
+    assertThat(read(stored).expiresBy(Instant.MAX)).isFalse();
     assertThat(read(stored).isRenewable()).isFalse();
   }
 

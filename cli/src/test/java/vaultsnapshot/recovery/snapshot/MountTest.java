@@ -12,18 +12,18 @@ final class MountTest {
   @Test
   void staticRolesAreTheServersOwnWorkButNotSecretsOfThatName() {
     Mount database = mount("database");
-    assertThat(database.isOwnWork("static-role/app")).isTrue();
-    assertThat(database.isOwnWork("wal/0")).isTrue();
-    assertThat(database.isOwnWork("role/app")).isFalse();
-    assertThat(mount("kv").isOwnWork("static-role/app")).isFalse();
+    assertThat(database.triggersExternalChanges("static-role/app")).isTrue();
+    assertThat(database.triggersExternalChanges("wal/0")).isTrue();
+    assertThat(database.triggersExternalChanges("role/app")).isFalse();
+    assertThat(mount("kv").triggersExternalChanges("static-role/app")).isFalse();
   }
 
   /** Otherwise, a restore would lose the users of namespaces. */
   @Test
   void everyServerHasTheTypesOfNamespaces() {
-    assertThat(mount("ns_identity").isBuiltIn()).isTrue();
-    assertThat(mount("ns_cubbyhole").isBuiltIn()).isTrue();
-    assertThat(mount("ldap").isBuiltIn()).isFalse();
+    assertThat(mount("ns_identity").needsNoCatalogEntry()).isTrue();
+    assertThat(mount("ns_cubbyhole").needsNoCatalogEntry()).isTrue();
+    assertThat(mount("ldap").needsNoCatalogEntry()).isFalse();
   }
 
   private static Mount mount(String type) {

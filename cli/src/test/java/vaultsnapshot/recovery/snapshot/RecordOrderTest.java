@@ -50,7 +50,7 @@ final class RecordOrderTest {
 
       assertThatThrownBy(() -> readUnpacked(unsorted)).hasMessageContaining(UNSORTED);
       assertThatThrownBy(() -> OpenableSnapshots.sealed(unsorted)).hasMessageContaining(UNSORTED);
-      assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(unsorted)).entries())
+      assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(unsorted)).entryCount())
           .isEqualTo(keys.size());
     }
   }

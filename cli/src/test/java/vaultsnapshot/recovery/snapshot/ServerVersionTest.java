@@ -21,9 +21,9 @@ final class ServerVersionTest {
   @Test
   void onlyReleasesOfTheSameProductAreCompared() throws Exception {
     ServerVersion openBao = ServerVersion.of(OpenableSnapshots.openBao());
-    assertThat(openBao.reporting("2.6.10").isOlderThan(openBao)).isTrue();
-    assertThat(openBao.reporting("2.7.10").isOlderThan(openBao)).isFalse();
-    assertThat(openBao.reporting("2.7.2+hsm").isOlderThan(openBao)).isFalse();
+    assertThat(openBao.withReportedVersion("2.6.10").isOlderThan(openBao)).isTrue();
+    assertThat(openBao.withReportedVersion("2.7.10").isOlderThan(openBao)).isFalse();
+    assertThat(openBao.withReportedVersion("2.7.2+hsm").isOlderThan(openBao)).isFalse();
     assertThat(ServerVersion.of(OpenableSnapshots.vault()).isOlderThan(openBao)).isFalse();
   }
 
@@ -48,6 +48,6 @@ final class ServerVersionTest {
   @Test
   void hiddenVersionChangesNothing() throws Exception {
     ServerVersion stored = ServerVersion.of(OpenableSnapshots.openBao());
-    assertThat(stored.reporting("")).isEqualTo(stored);
+    assertThat(stored.withReportedVersion("")).isEqualTo(stored);
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
@@ -36,7 +36,7 @@ final class SpareKeysTest {
   void recordedSpareKeyOpensItsSnapshot() throws IOException {
     try (OpenSnapshot opened = spares(RECORDED).unseal(SHARES)) {
       assertThat(RecordCheck.of(opened)).isEqualTo(RecordCheck.of(withKms()));
-      assertThat(opened.material().rootKeys()).isEqualTo(withKms().material().rootKeys());
+      assertThat(opened.keyMaterial().rootKeys()).isEqualTo(withKms().keyMaterial().rootKeys());
       assertThat(opened.isAuthentic()).isFalse();
       assertThatThrownBy(() -> opened.sealKeys().encrypt(new byte[1]))
           .hasMessageContaining("requires the KMS key");
@@ -50,7 +50,7 @@ final class SpareKeysTest {
       assertThat(one.salt()).isNotEqualTo(maker.make(SHARES, Instant.EPOCH).salt());
       assertThat(one.toJson())
           .doesNotContain(
-              new String(withKms().material().rootKeys(), 2, 40, StandardCharsets.US_ASCII));
+              new String(withKms().keyMaterial().rootKeys(), 2, 40, StandardCharsets.US_ASCII));
       assertThatThrownBy(() -> maker.make(SHARES.subList(0, 1), Instant.EPOCH))
           .isInstanceOf(WrongKeyException.class);
     }
@@ -69,7 +69,7 @@ final class SpareKeysTest {
         "encryptedRootKey"
       })
   void eachFieldIsAuthenticated(String field) throws IOException {
-    JsonObject json = Json.object(RECORDED).orElseThrow();
+    JsonObject json = Json.parseObject(RECORDED).orElseThrow();
     if (field.equals("threshold")) {
       json.addProperty(field, 7);
     } else {
@@ -100,9 +100,10 @@ final class SpareKeysTest {
   void noneIsMadeFromASnapshotWithTwoKmsKeys() throws IOException {
     OpenSnapshot opened = withKms();
     opened
-        .entries()
+        .coreEntries()
         .compute(
-            SealEntries.RECOVERY_KEY, (_, stored) -> OpenableSnapshots.otherAccount(stored, true));
+            SealFingerprint.RECOVERY_KEY,
+            (_, stored) -> OpenableSnapshots.otherAccount(stored, true));
 
     assertThatThrownBy(() -> new SpareKeyMaker(opened)).hasMessageContaining("two KMS keys");
   }

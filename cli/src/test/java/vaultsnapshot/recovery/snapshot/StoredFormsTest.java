@@ -57,8 +57,8 @@ final class StoredFormsTest {
     Namespace root = OpenableSnapshots.openBao().namespace("");
     KvMount mount = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     byte[] intact;
-    try (EntryReader reader = root.open()) {
-      assertThat(reader.next(mount.namePrefix())).isTrue();
+    try (EntryReader reader = root.openSnapshotReader()) {
+      assertThat(reader.next(mount.listingStoragePrefix())).isTrue();
       intact = root.decrypt(reader);
     }
     Random random = new Random(1);
@@ -69,8 +69,8 @@ final class StoredFormsTest {
       try {
         Optional<Instant> deletion = KvMetadata.readDeletionTime(changed);
         KvMetadata metadata = KvMetadata.read("entry", changed);
-        assertThat(deletion.isPresent()).isEqualTo(metadata.end().isPresent());
-        metadata.readableVersions().forEach(metadata::describe);
+        assertThat(deletion.isPresent()).isEqualTo(metadata.newestDeletionTime().isPresent());
+        metadata.undestroyedVersions().forEach(metadata::describe);
         assertThat(metadata.settings().has("max_versions")).isTrue();
       } catch (ExplainedException unknown) {
         refused++;

@@ -62,7 +62,7 @@ final class TestedVersionsTest {
   void onlyANewerMinorVersionOfItsProductIsUntested(boolean openBao, String number, boolean newer) {
     ServerVersion version = new ServerVersion(openBao, Optional.of(Version.parse(number)));
 
-    assertThat(TestedVersions.areOlderThan(version)).isEqualTo(newer);
+    assertThat(TestedVersions.isNewerThanTested(version)).isEqualTo(newer);
   }
 
   private static String minor(String text) {

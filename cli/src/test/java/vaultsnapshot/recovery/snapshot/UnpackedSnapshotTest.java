@@ -29,7 +29,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
@@ -131,11 +131,11 @@ final class UnpackedSnapshotTest {
       int compared = 0;
       for (Mount engine : root.mounts()) {
         for (KvMount mount :
-            KvMount.of(engine, root).filter(KvMount::versioned).stream().toList()) {
-          try (EntryReader reader = root.open()) {
-            for (; reader.next(mount.namePrefix()); compared++) {
+            KvMount.of(engine, root).filter(KvMount::isVersioned).stream().toList()) {
+          try (EntryReader reader = root.openSnapshotReader()) {
+            for (; reader.next(mount.listingStoragePrefix()); compared++) {
               String name = KvMetadata.read(reader.key(), root.decrypt(reader)).name();
-              assertThat(KvNames.of(root, mount).orElseThrow().metadataKey(name))
+              assertThat(KvPathCipher.of(root, mount).orElseThrow().metadataKey(name))
                   .as(name)
                   .isEqualTo(reader.key());
             }
@@ -149,7 +149,7 @@ final class UnpackedSnapshotTest {
   @Test
   void entryAboveTheLimitIsVerifiedButNeverHeld() throws IOException {
     byte[] archive = archive(List.of(entry("logical/a/b", EntryLimit.MAX_BYTES)));
-    assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(archive)).entries()).isEqualTo(1);
+    assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(archive)).entryCount()).isEqualTo(1);
     assertThatThrownBy(() -> OpenableSnapshots.sealed(archive))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("at most 64 MiB");

@@ -30,7 +30,8 @@ final class SnapshotGateTest {
       assertThat(decrypted.keyring().sharesKeyWith(intact.keyring())).isTrue();
 
       assertThatThrownBy(() ->
-              gate.open(new InterruptedCheck(), new KeyChoice.NewerKeyringOrOwn(otherCluster)))
+              gate.open(
+                  new InterruptedCheck(), new KeyChoice.NewerKeyringOrSnapshotKeys(otherCluster)))
           .isInstanceOf(InterruptedException.class);
 
       assertThat(decrypted.keyring().sharesKeyWith(intact.keyring())).isFalse();

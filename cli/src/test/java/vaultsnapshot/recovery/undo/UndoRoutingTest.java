@@ -12,10 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -39,7 +39,7 @@ final class UndoRoutingTest {
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
     ThreeStates states =
         new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
-            .with(fresh, new RateLimits(Json.of(), Map.of()));
+            .readStates(fresh, new RateLimits(Json.of(), Map.of()));
 
     assertThat(route(states))
         .map(write -> routeOf(write) + " " + write.path().text())
@@ -118,9 +118,9 @@ final class UndoRoutingTest {
   }
 
   private List<PlannedWrite> route(ThreeStates states) throws IOException, InterruptedException {
-    List<Revert> wanted = Merge.of(states, everything).wanted();
+    List<WantedWrite> wanted = MergeResult.of(states, everything).wantedWrites();
     return router(states)
-        .route(wanted, new IdIndexes(older, () -> fresh), new ApiRoute(fresh, wanted));
+        .route(wanted, new IdIndexes(older, () -> fresh), new ApiWritePlanner(fresh, wanted));
   }
 
   private UndoRouter router(ThreeStates states) {
@@ -128,6 +128,6 @@ final class UndoRoutingTest {
   }
 
   private static String routeOf(PlannedWrite write) {
-    return write.inPause().isEmpty() ? "API" : "pause";
+    return write.pauseContent().isEmpty() ? "API" : "pause";
   }
 }

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.MergeResult;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -32,7 +32,7 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
  */
 final class VerdictTest {
   private static final FullPath POLICY = new FullPath("sys/policies/acl/app");
-  private static final Note ERROR = Problem.ERROR.note("connection reset");
+  private static final Note ERROR = ItemProblem.ERROR.note("connection reset");
   private static final Skip FAILED_WRITE = new Skip(POLICY, Category.FAILED, ERROR);
   private static final PlannedChange CHANGE =
       Difference.of(Difference.State.DIFFERENT, List.of())
@@ -68,7 +68,7 @@ final class VerdictTest {
   void itemThatStillDiffersFailsEvenIfItsRequestSucceeded() {
     assertLeaves(
         verdict("bad").resultOf(plan(), run()),
-        new Skip(POLICY, Category.FAILED, Problem.STILL_DIFFERS.note()));
+        new Skip(POLICY, Category.FAILED, ItemProblem.STILL_DIFFERS.note()));
   }
 
   @Test
@@ -80,7 +80,9 @@ final class VerdictTest {
   void refusedWriteKeepsThePlansReason() {
     Skip locked =
         new Skip(
-            POLICY, Category.FAILED, MergeSkipReason.NAMESPACE_LOCKED.about(new FullPath("team/")));
+            POLICY,
+            Category.FAILED,
+            MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath("team/")));
     Plan refusing = Plan.of(List.of(), List.of(locked), List.of(), 0);
 
     assertLeaves(verdict("bad").resultOf(refusing, run()), locked);
@@ -115,14 +117,14 @@ final class VerdictTest {
 
   @Test
   void addedItemsAndNewCredentialsAreReportedWithoutFailing() {
-    RunResult result = new Verdict(merge("good"), laterChanges).resultOf(plan(), run());
+    RunResult result = new UndoVerdict(merge("good"), laterChanges).resultOf(plan(), run());
 
     assertThat(result.status()).isEqualTo(Status.COMPLETE);
     assertThat(result.notices())
         .containsExactly(
-            Notice.ADDED_SINCE.about(new FullPath("sys/policies/acl/added")),
-            Notice.CREDENTIALS_CHANGED_SINCE.about(new FullPath("transit/keys/k")),
-            Notice.ISSUED_SINCE.note(1, 1));
+            PlanNotice.ADDED_SINCE.noteAbout(new FullPath("sys/policies/acl/added")),
+            PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(new FullPath("transit/keys/k")),
+            PlanNotice.ISSUED_SINCE.note(1, 1));
   }
 
   private static void assertLeaves(RunResult result, Skip... remaining) {
@@ -131,22 +133,22 @@ final class VerdictTest {
     assertThat(result.written()).isEmpty();
   }
 
-  private static Verdict verdict(String textAfterwards) {
-    return new Verdict(merge(textAfterwards), noLaterChanges);
+  private static UndoVerdict verdict(String textAfterwards) {
+    return new UndoVerdict(merge(textAfterwards), noLaterChanges);
   }
 
-  private static Merge merge(String textAfterwards) {
-    return Merge.of(
+  private static MergeResult merge(String textAfterwards) {
+    return MergeResult.of(
         SampleMerge.states("", "policy app good", "policy app bad", "policy app " + textAfterwards),
         SampleMerge.selection(""));
   }
 
   private static Skip conflict() {
-    return merge("edited").leftovers().getFirst().asSkip();
+    return merge("edited").unreverted().getFirst().asSkip();
   }
 
   private static Skip partlyWritten() {
-    return new Skip(POLICY, Category.FAILED, Problem.PARTLY_WRITTEN.note());
+    return new Skip(POLICY, Category.FAILED, ItemProblem.PARTLY_WRITTEN.note());
   }
 
   private static Plan plan(Skip... skipped) {

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.TemplateDefaults;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Result;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.samconfig.Toml;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.template.Template;
@@ -62,13 +62,13 @@ final class ParameterCheckTest {
                 "MaxAgeHours", "26",
                 "Staging", "stream",
                 "VaultAddr", "https://a, https://b"));
-    List<Finding> findings =
+    List<StackFinding> findings =
         new ParameterCheck(stack)
             .compareWith(
                 config(
                     "'CredentialsSecretArn=%s', 'MaxAgeHours=3', 'VaultAddr=\"https://a, https://b\"'"
                         .formatted(SECRET)));
-    assertThat(findings).extracting(Finding::check).containsExactly("MaxAgeHours", "Schedule");
+    assertThat(findings).extracting(StackFinding::check).containsExactly("MaxAgeHours", "Schedule");
     assertThat(findings.getFirst().text()).contains("has \"26\"", "has \"3\"");
     assertThat(findings.getLast().text())
         .contains("keeps previously deployed values", "'Schedule=\"rate(1 hour)\"'");
@@ -79,7 +79,7 @@ final class ParameterCheckTest {
     ParameterCheck check = new ParameterCheck(stack(Map.of("MaxAgeHours", "26")));
     assertThat(check.compareWith(config(""))).isEmpty();
     assertThat(check.compareWith(config("'file://parameters.yaml'")))
-        .extracting(Finding::result)
+        .extracting(StackFinding::result)
         .containsExactly(Result.NOTE);
   }
 
@@ -113,18 +113,20 @@ final class ParameterCheckTest {
   @ValueSource(
       strings = {"none", "cron(0 2 L * ? *)", "cron(0 2 ? * 6#3 *)", "cron(0 2 * * ? 2027)"})
   void unknownTimesAreANote(String schedule) {
-    assertThat(checkSchedule(schedule, 3)).extracting(Finding::result).containsExactly(Result.NOTE);
+    assertThat(checkSchedule(schedule, 3))
+        .extracting(StackFinding::result)
+        .containsExactly(Result.NOTE);
   }
 
-  private static List<Finding> checkSchedule(String schedule, int maxAgeHours) {
+  private static List<StackFinding> checkSchedule(String schedule, int maxAgeHours) {
     return new ParameterCheck(
             stack(Map.of("Schedule", schedule, "MaxAgeHours", Integer.toString(maxAgeHours))))
         .checkSchedule();
   }
 
-  private static SamConfig config(String parameters) throws Exception {
+  private static SamEnvironment config(String parameters) throws Exception {
     String text = "[default.deploy.parameters]\nparameter_overrides = [" + parameters + "]\n";
-    return new SamConfig(
-        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamConfig.DEFAULT);
+    return new SamEnvironment(
+        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamEnvironment.DEFAULT);
   }
 }

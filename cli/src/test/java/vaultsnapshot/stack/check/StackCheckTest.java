@@ -9,9 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.StackVersion;
-import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.check.StackCheck.Report;
 import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 final class StackCheckTest {
   @ParameterizedTest
@@ -25,7 +25,7 @@ final class StackCheckTest {
     "true, unknown, false"
   })
   void allIsWellOnlyWithoutProblems(boolean passed, String result, boolean well) {
-    List<Finding> findings =
+    List<StackFinding> findings =
         StackCheck.findings(Json.of("checks", List.of(Json.of("result", result))));
     assertThat(new Report(passed, findings, StackVersion.UNKNOWN).allIsWell()).isEqualTo(well);
   }
@@ -34,7 +34,7 @@ final class StackCheckTest {
   void errorOfTheFunctionIsAFailedCheck() {
     assertThat(StackCheck.findings(Json.of("errorMessage", "Task timed out")))
         .containsExactly(
-            new Finding(
+            new StackFinding(
                 Result.FAILED,
                 "function",
                 "Task timed out (the stack's log group has the details)"));
@@ -49,7 +49,7 @@ final class StackCheckTest {
     "'', PendingConfirmation, FAILED, No one receives alerts"
   })
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
-    Finding finding =
+    StackFinding finding =
         new AlarmTopicCheck(ParameterCheckTest.stack(Map.of()))
             .describe(email, "topic", List.of(state));
     assertThat(finding.result()).isEqualTo(result);

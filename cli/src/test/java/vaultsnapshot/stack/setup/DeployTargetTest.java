@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.samconfig.Toml;
 import vaultsnapshot.stack.setup.InheritedSettings.Reason;
 import vaultsnapshot.support.fakes.NoAws;
@@ -41,7 +41,7 @@ final class DeployTargetTest {
     assertThat(target.mismatch()).isEmpty();
     assertThat(target.inherited().orElseThrow().skipped())
         .isEqualTo(Map.of(Reason.PER_CLUSTER, List.of("SubnetIds")));
-    assertThat(target.config().text())
+    assertThat(target.environment().text())
         .isEqualTo(
             "version = 0.1\n"
                 + COMPANY
@@ -75,7 +75,7 @@ final class DeployTargetTest {
             Optional.of(ACCOUNT));
     assertThat(target.inherited().orElseThrow().skipped())
         .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
-    assertThat(target.config().setting("resolve_s3")).contains("true");
+    assertThat(target.environment().setting("resolve_s3")).contains("true");
   }
 
   @Test
@@ -93,7 +93,7 @@ final class DeployTargetTest {
   void thirdClusterInheritsFromItsOwnAccount() throws IOException {
     String second =
         COMPANY.replace("prod", "dev").replace(ACCOUNT, OTHER).replace("company", "sandbox");
-    assertThat(target(COMPANY + second, SHELL, Optional.of(OTHER)).config().setting("profile"))
+    assertThat(target(COMPANY + second, SHELL, Optional.of(OTHER)).environment().setting("profile"))
         .contains("sandbox");
   }
 
@@ -105,8 +105,8 @@ final class DeployTargetTest {
             new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("typed")),
             Optional.of(ACCOUNT));
     assertThat(target.tags()).isEqualTo(Map.of("a", "b"));
-    assertThat(target.config().setting("s3_prefix")).contains("ours");
-    assertThat(target.config().setting("profile")).contains("typed");
+    assertThat(target.environment().setting("s3_prefix")).contains("ours");
+    assertThat(target.environment().setting("profile")).contains("typed");
   }
 
   @Test
@@ -152,8 +152,8 @@ final class DeployTargetTest {
 
   private static DeployTarget target(String text, AwsAccount account, Optional<String> id)
       throws IOException {
-    SamConfig config =
-        new SamConfig(Path.of("samconfig.toml"), new Toml("samconfig.toml", text), "eu");
-    return DeployTarget.of(config, Set.of("AlarmEmail"), account, id);
+    SamEnvironment environment =
+        new SamEnvironment(Path.of("samconfig.toml"), new Toml("samconfig.toml", text), "eu");
+    return DeployTarget.of(environment, Set.of("AlarmEmail"), account, id);
   }
 }

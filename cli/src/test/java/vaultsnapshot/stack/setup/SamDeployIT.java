@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
@@ -63,7 +63,7 @@ final class SamDeployIT {
     build();
     run(
         "{ printf '\\n\\nnew@example.com\\n'; yes ''; } | sam deploy --guided --no-execute-changeset");
-    assertThat(SamConfig.read(file).parameters())
+    assertThat(SamEnvironment.read(file).parameters())
         .isEqualTo(Map.of("AlarmEmail", "new@example.com", "Schedule", "rate(1 hour)"));
   }
 
@@ -71,13 +71,13 @@ final class SamDeployIT {
   void newEnvironmentDeploysFromAnEmptyFileAndSavesParameters() throws Exception {
     build();
     String bucket = LocalAws.shared().createUniqueBucket("artifacts");
-    SamConfig empty = SamConfig.read(Files.writeString(file, "")).in("eu");
-    DeployDefaults.addTo(empty.withSetting("s3_bucket", bucket), LocalAws.REGION).write();
+    SamEnvironment empty = SamEnvironment.read(Files.writeString(file, "")).forEnvironment("eu");
+    DeployDefaults.addTo(empty.withSettingIfAbsent("s3_bucket", bucket), LocalAws.REGION).write();
 
     run(
         "sam deploy --config-env eu --no-execute-changeset --save-params --parameter-overrides AlarmEmail=new@example.com");
 
-    assertThat(SamConfig.read(file).in("eu").parameters())
+    assertThat(SamEnvironment.read(file).forEnvironment("eu").parameters())
         .isEqualTo(Map.of("AlarmEmail", "new@example.com"));
     assertThat(LocalAws.shared().s3().listObjectsV2(list -> list.bucket(bucket)).contents())
         .singleElement()

@@ -31,7 +31,7 @@ public final class WritingClient implements AutoCloseable {
     for (int i = 0; !stopped; i++) {
       if (nodes
           .get(i % nodes.size())
-          .call("POST", folder + i, Json.object("{\"a\":1}"))
+          .call("POST", folder + i, Json.parseObject("{\"a\":1}"))
           .isSuccess()) {
         confirmed.add(Integer.toString(i));
       }

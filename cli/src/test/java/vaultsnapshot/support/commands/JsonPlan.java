@@ -26,7 +26,7 @@ public record JsonPlan(JsonObject json) {
       Stream.of(Note.Code.class.getPermittedSubclasses())
           .flatMap(type -> Stream.of(type.getEnumConstants()))
           .map(Note.Code.class::cast)
-          .collect(Collectors.toMap(PlanJson::label, code -> code));
+          .collect(Collectors.toMap(PlanJson::jsonName, code -> code));
 
   /** Checks the exit code, and that standard output is exactly one document. */
   public static JsonPlan of(Result result, int exitCode) {
@@ -36,7 +36,8 @@ public record JsonPlan(JsonObject json) {
 
   public static JsonPlan parse(String text) {
     return new JsonPlan(
-        Json.object(text).orElseThrow(() -> new AssertionError("Not one JSON document: " + text)));
+        Json.parseObject(text)
+            .orElseThrow(() -> new AssertionError("Not one JSON document: " + text)));
   }
 
   /** Returns the action of each change, by its path. */
@@ -65,7 +66,7 @@ public record JsonPlan(JsonObject json) {
   public List<String> skipped(Skip.Category category) {
     return Stream.concat(
             Json.objects(json, "skipped").stream(), Json.objects(result(), "remaining").stream())
-        .filter(each -> text(each, "category").equals(RecordJson.label(category)))
+        .filter(each -> text(each, "category").equals(RecordJson.jsonName(category)))
         .map(each -> text(each, "path"))
         .distinct()
         .toList();

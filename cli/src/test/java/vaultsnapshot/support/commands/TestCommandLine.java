@@ -18,7 +18,7 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -101,8 +101,8 @@ public final class TestCommandLine {
   }
 
   /** Runs an action on the command's thread whenever a restore or a pause reaches this stage. */
-  public void when(Stage stage, Runnable action) {
-    Stream.of(StageTexts.stage(stage), PauseProgress.text(stage))
+  public void when(RestoreStage stage, Runnable action) {
+    Stream.of(StageTexts.describeStage(stage), PauseProgress.text(stage))
         .distinct()
         .forEach(text -> when(text, action));
   }

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -38,10 +38,10 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.KeyFingerprints;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.StoredKeys;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.vault.VaultVariables;
@@ -93,7 +93,7 @@ public final class SimulatedCluster implements AutoCloseable {
     data.put(CONFIG, Json.of("rate_limit_exempt_paths", List.of("own/path")));
     data.put("auth/token/lookup-self", Json.of("display_name", "root", "ttl", 0, "num_uses", 0));
     Environment address =
-        new Environment(Map.of("VAULT_ADDR", address(0).toString()), new Problems());
+        new Environment(Map.of("VAULT_ADDR", address(0).toString()), new InputProblems());
     client =
         new VaultClient(
             VaultVariables.settings(address), Instant.now().plus(Duration.ofMinutes(5)));
@@ -160,18 +160,18 @@ public final class SimulatedCluster implements AutoCloseable {
         List.of("127.0.0.1"),
         new ClusterContents(Map.of(), true, Set.of()),
         new Seal("shamir", "", ByteBuffer.allocate(0)),
-        StoredKeys.NONE,
+        KeyFingerprints.NONE,
         new ServerVersion(vaultTicks.isEmpty(), Optional.empty()),
         Set.of(),
         new PluginCatalog(session()));
   }
 
   /**
-   * Returns the simulated time. A pause of 200 ms, as in {@link Polling#until}, lasts a second
-   * longer, so that long waits need few requests.
+   * Returns the simulated time. A pause of 200 ms, as in {@link PollingClock#pollUntil}, lasts a
+   * second longer, so that long waits need few requests.
    */
-  public Polling time() {
-    return new Polling(
+  public PollingClock polling() {
+    return new PollingClock(
         () -> now,
         duration -> {
           if (Thread.interrupted()) {
@@ -447,7 +447,7 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   private static JsonObject json(byte[] body) {
-    return Json.object(new String(body, StandardCharsets.UTF_8)).orElseThrow();
+    return Json.parseObject(new String(body, StandardCharsets.UTF_8)).orElseThrow();
   }
 
   private static void send(HttpExchange exchange, int status, JsonObject body) throws IOException {

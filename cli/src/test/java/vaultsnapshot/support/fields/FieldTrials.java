@@ -70,7 +70,7 @@ public final class FieldTrials {
 
   public static JsonObject table(String name) {
     return Unchecked.get(() ->
-        Json.object(
+        Json.parseObject(
                 Files.readString(
                     Repository.file("cli/src/test/resources/fields/" + name + ".json")))
             .orElseThrow());

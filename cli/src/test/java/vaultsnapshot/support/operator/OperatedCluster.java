@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
@@ -130,7 +130,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   /** Leaves the pause that a killed command leaves. */
   public void leavePause() throws IOException, InterruptedException {
-    Environment environment = new Environment(variables(), new Problems());
+    Environment environment = new Environment(variables(), new InputProblems());
     try (VaultClient client =
         new VaultClient(VaultVariables.settings(environment), Instant.now().plusSeconds(60))) {
       DataApi api = DataApi.of(client, new Secret(cluster.keys().rootToken()), "");

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 
@@ -34,7 +34,8 @@ public final class OperatorSteps {
     TestCommandLine cli = new TestCommandLine(vault.variables());
     AtomicBoolean isPressed = new AtomicBoolean();
     cli.when(
-        text -> text.contains(PauseProgress.text(Stage.APPLYING)) && !isPressed.getAndSet(true),
+        text ->
+            text.contains(PauseProgress.text(RestoreStage.APPLYING)) && !isPressed.getAndSet(true),
         Thread.currentThread()::interrupt);
     try {
       assertThat(vault.recover(cli, snapshot, arguments).assertExitCode(3).output())

@@ -24,7 +24,7 @@ public final class Comparisons {
    * @param sealOf the recorded snapshot whose seal the cluster has
    */
   public static ClusterComparison of(
-      ClusterComparison.Source source, String sealOf, boolean newCluster)
+      ClusterComparison.SourceRelation source, String sealOf, boolean newCluster)
       throws IOException, InterruptedException {
     SnapshotOrigin origin = origin("awskms");
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
@@ -38,12 +38,12 @@ public final class Comparisons {
               simulated.hostNames(),
               new ClusterContents(Map.of("policies", List.of("app")), true, Set.of()),
               origin(sealOf).seal(),
-              origin(sealOf).keys(),
+              origin(sealOf).keyFingerprints(),
               origin.newestVersion(),
               Set.of(),
               simulated.plugins());
-      String id = source == ClusterComparison.Source.OTHER_CLUSTER ? "other" : "id";
-      String node = source == ClusterComparison.Source.TARGET ? "own:8201" : "other:8201";
+      String id = source == ClusterComparison.SourceRelation.OTHER_CLUSTER ? "other" : "id";
+      String node = source == ClusterComparison.SourceRelation.TARGET ? "own:8201" : "other:8201";
       SnapshotMeta meta = new SnapshotMeta(1, "", 1, 1, 1, Set.of(node));
       return new ClusterComparison(
           target, Optional.of(id), Optional.empty(), meta, origin, newCluster);

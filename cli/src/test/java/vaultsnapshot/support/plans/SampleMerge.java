@@ -12,18 +12,18 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.IdentityMerge;
-import vaultsnapshot.recovery.merge.IdentityScope;
-import vaultsnapshot.recovery.merge.Leftover;
-import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.IdentityMergeOptions;
+import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.MergedIdentities;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Alias;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
@@ -69,7 +69,7 @@ public final class SampleMerge {
             paths(words, "exclude:"),
             paths(words, "old-credentials:"),
             Set.of())
-        .refusing(Set.copyOf(SampleState.marked(words, "refused:")));
+        .withUnwritableIds(Set.copyOf(SampleState.marked(words, "refused:")));
   }
 
   private static Set<FullPath> paths(List<String> words, String option) {
@@ -84,7 +84,7 @@ public final class SampleMerge {
 
   /** Merges as the revert of a run does. */
   public static String revert(ThreeStates states, String options) {
-    return undo(new ThreeStates(states.from, states.to, states.now, UndoMode.RUN), options);
+    return undo(new ThreeStates(states.before, states.after, states.now, UndoMode.RUN), options);
   }
 
   public static String undo(ThreeStates states) {
@@ -92,41 +92,43 @@ public final class SampleMerge {
   }
 
   public static String undo(ThreeStates states, String options) {
-    return describe(Merge.of(states, selection(options)));
+    return describe(MergeResult.of(states, selection(options)));
   }
 
   /**
    * Merges entities and groups as {@code recover} does. The further options {@code overwrite},
-   * {@code old-ids} and {@code other-cluster} set the {@link IdentityScope}.
+   * {@code old-ids} and {@code other-cluster} set the {@link IdentityMergeOptions}.
    */
   public static MergedIdentities recover(String snapshot, String now, String options) {
     List<String> words = SampleState.words(options);
-    IdentityScope scope =
-        new IdentityScope(
+    IdentityMergeOptions scope =
+        new IdentityMergeOptions(
             words.contains("overwrite"),
             words.contains("old-ids"),
             words.contains("other-cluster"));
     ThreeStates states = states(snapshot, now, "=");
     MountState engine = states.now.mount("identity").orElseThrow();
-    if (!scope.givesOldIds()) {
+    if (!scope.keepsOriginalIds()) {
       ClusterState current = forApi(states.now, engine);
-      states = new ThreeStates(forApi(states.from, engine), current, current);
+      states = new ThreeStates(forApi(states.before, engine), current, current);
     }
     return IdentityMerge.of(states, engine, selection(options), scope);
   }
 
   private static ClusterState forApi(ClusterState state, MountState engine) {
     Map<String, IdentityStore> identities =
-        Map.of(engine.folder(), state.identitiesIn(engine.folder()).map(Identity::forApi));
+        Map.of(
+            engine.storagePrefix(),
+            state.identitiesIn(engine.storagePrefix()).map(Identity::forApi));
     return new ClusterState(
         state.mounts(), Map.of(), Map.of(), Map.of(), Map.of(), identities, Map.of());
   }
 
-  public static String describe(Merge merge) {
+  public static String describe(MergeResult merge) {
     String text =
         Stream.concat(
-                merge.wanted().stream().map(SampleMerge::describe).sorted(),
-                merge.leftovers().stream().map(SampleMerge::describe).sorted())
+                merge.wantedWrites().stream().map(SampleMerge::describe).sorted(),
+                merge.unreverted().stream().map(SampleMerge::describe).sorted())
             .collect(joining("; "));
     for (Map.Entry<String, String> folder : FOLDERS.entrySet()) {
       text = text.replace(folder.getValue(), folder.getKey());
@@ -134,52 +136,54 @@ public final class SampleMerge {
     return text;
   }
 
-  private static String describe(Leftover left) {
+  private static String describe(UnrevertedChange left) {
     return join(
         left.reason().name(),
         left.item().toString(),
         left.details().isEmpty() ? "" : "(" + String.join(" ", left.details()) + ")");
   }
 
-  private static String describe(Revert wanted) {
+  private static String describe(WantedWrite wanted) {
     String path = wanted.item().toString();
     return switch (wanted) {
-      case Revert.WholeMount write ->
+      case WantedWrite.WholeMount write ->
           join(
               "enable " + path,
               write.successor().map(other -> "replacing " + other.uuid()).orElse(""),
               write.waitsForMove() ? "after a move" : "");
-      case Revert.Move write ->
-          "move " + write.expected().pathText() + " to " + write.original().pathText();
-      case Revert.FollowUp _ -> throw new AssertionError("The merge of records has none");
-      case Revert.Settings write -> join("set " + path, changes(write));
-      case Revert.Quota write ->
+      case WantedWrite.Move write ->
+          "move " + write.current().pathText() + " to " + write.original().pathText();
+      case WantedWrite.FollowUp _ -> throw new AssertionError("The merge of records has none");
+      case WantedWrite.Settings write -> join("set " + path, changes(write));
+      case WantedWrite.Quota write ->
           join(
               "write " + path,
               "rate=" + write.wanted().fields().get("rate").getAsString(),
-              write.limited().map(engine -> "for " + engine.uuid()).orElse(""));
-      case Revert.Item write ->
+              write.limitedMount().map(engine -> "for " + engine.uuid()).orElse(""));
+      case WantedWrite.Item write ->
           join(
-              (write.expected().isEmpty() ? "create " : "write ") + path,
+              (write.current().isEmpty() ? "create " : "write ") + path,
               write.wanted().map(item -> describe(item.fields())).orElse("defaults"),
-              write.expected().isPresent() && write.oldCredentials() ? "with old credentials" : "");
-      case Revert.KvSecret write ->
+              write.current().isPresent() && write.revertsCredentials()
+                  ? "with old credentials"
+                  : "");
+      case WantedWrite.KvSecret write ->
           join(
-              (write.expected().isEmpty() ? "create " : "write ") + path,
-              write.getsOldValue() ? write.old().hash().orElse("-") : "",
+              (write.current().isEmpty() ? "create " : "write ") + path,
+              write.revertsValue() ? write.old().hash().orElse("-") : "",
               describe(write.settings()));
-      case Revert.EntityOrGroup write ->
+      case WantedWrite.EntityOrGroup write ->
           write
               .wanted()
-              .map(identity -> describe(identity, write.oldMfaSecrets()))
+              .map(identity -> describe(identity, write.revertsMfaSecrets()))
               .orElse("remove " + write.item().id() + " for " + path);
     };
   }
 
-  private static String changes(Revert.Settings write) {
+  private static String changes(WantedWrite.Settings write) {
     JsonObject changed = new JsonObject();
-    Fields rules = write.type().fields();
-    for (String field : rules.differing(write.expected(), write.wanted())) {
+    FieldRules rules = write.type().fieldRules();
+    for (String field : rules.differingFields(write.current(), write.wanted())) {
       changed.add(field, rules.valueOf(write.wanted(), field));
     }
     return describe(changed);
@@ -223,8 +227,11 @@ public final class SampleMerge {
 
   /** An alias that goes through the API has no ID of its own. */
   private static String describe(Alias alias) {
-    String id = alias.id().endsWith(alias.login()) ? "" : alias.id();
-    return id + "=" + alias.login().replace("approle/", "") + note(alias.customMetadata());
+    String id = alias.id().endsWith(alias.accessorAndName()) ? "" : alias.id();
+    return id
+        + "="
+        + alias.accessorAndName().replace("approle/", "")
+        + note(alias.customMetadata());
   }
 
   private static String note(JsonObject metadata) {

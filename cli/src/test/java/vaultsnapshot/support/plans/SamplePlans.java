@@ -14,10 +14,10 @@ import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -44,7 +44,7 @@ public final class SamplePlans {
         action,
         List.of(fields),
         List.of(),
-        Optional.of(AccessChange.PLAIN)
+        Optional.of(AccessChange.WITHOUT_DETAILS)
             .filter(_ -> path.startsWith("auth/") || path.startsWith("sys/")),
         path.startsWith("auth/"),
         WriteTimes.UNKNOWN,
@@ -71,7 +71,7 @@ public final class SamplePlans {
         new TimeWindow(Optional.of(at("13:40")), Optional.of(at("13:45"))),
         plan,
         Optional.of(new PlanReport.Downtime(5, List.of()))
-            .filter(_ -> plan.changes().stream().anyMatch(PlannedChange::pause)),
+            .filter(_ -> plan.changes().stream().anyMatch(PlannedChange::needsPause)),
         List.of(),
         Suggestions.of(
             new CommandRenderer(
@@ -87,12 +87,12 @@ public final class SamplePlans {
                 ? SuggestedUndo.of("before.snap", Optional.of("after.snap"), List.of())
                 : SuggestedRecover.of("before.snap", List.of(new FullPath("ITEM"))),
             List.of(),
-            /* canPick= */ false));
+            /* canSuggestInteractiveUndo= */ false));
   }
 
   public static PlanReport policy() {
     FieldDiff text =
-        new FieldDiff.Document(
+        new FieldDiff.PolicyDocument(
             "policy",
             "path \"secret/*\" {\n  capabilities = [\"read\", \"list\", \"delete\"]\n}\n",
             "path \"secret/data/payments/*\" {\n  capabilities = [\"read\"]\n}\n");
@@ -119,21 +119,23 @@ public final class SamplePlans {
     List<PlannedChange> changes =
         new ArrayList<>(
             List.of(
-                rotated("secret/app/stripe").with(new WriteTimes(List.of(at("13:31")), true)),
-                rotated("secret/svc-99/api").with(new WriteTimes(List.of(at("14:02")), true)),
-                rotated("legacy/db").noting(List.of(SideEffect.LOSES_VALUE.note())),
+                rotated("secret/app/stripe")
+                    .withWriteTimes(new WriteTimes(List.of(at("13:31")), true)),
+                rotated("secret/svc-99/api")
+                    .withWriteTimes(new WriteTimes(List.of(at("14:02")), true)),
+                rotated("legacy/db").withNotes(List.of(SideEffect.LOSES_VALUE.note())),
                 change(
                     Action.UPDATE,
                     "auth/approle/role/web",
                     new FieldDiff.Value("token_ttl", "24h", "1h"),
-                    new FieldDiff.Members("token_policies", List.of("admin"), List.of("web")))));
+                    new FieldDiff.Elements("token_policies", List.of("admin"), List.of("web")))));
     Stream.of(
             "ann", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan", "judy", "ken")
         .limit(size)
         .forEach(name ->
             changes.add(
                 change(Action.CREATE, "auth/userpass/users/" + name)
-                    .noting(List.of(SideEffect.WITH_CREDENTIALS.note()))));
+                    .withNotes(List.of(SideEffect.WITH_CREDENTIALS.note()))));
     for (int i = 0; i < size; i++) {
       changes.add(change(Action.CREATE, "auth/approle/role/svc-" + i));
       changes.add(change(Action.CREATE, "secret/svc-" + i + "/db"));
@@ -148,8 +150,9 @@ public final class SamplePlans {
                     new FullPath("secret/app/db"),
                     Category.CONFLICT,
                     MergeSkipReason.EDITED_LATER.note("value")),
-                new Skip(new FullPath("secret/app/new"), Category.ADDED, Omission.ADDED.note())),
-            List.of(Notice.WIDER_THAN_REQUESTED.note()),
+                new Skip(
+                    new FullPath("secret/app/new"), Category.ADDED, IntendedOmission.ADDED.note())),
+            List.of(PlanNotice.WIDER_THAN_REQUESTED.note()),
             0));
   }
 
@@ -159,7 +162,9 @@ public final class SamplePlans {
     for (int i = 0; i < 73; i++) {
       Instant written =
           Map.of(17, at("13:36"), 58, at("13:46")).getOrDefault(i, at("13:41").plusSeconds(i));
-      changes.add(rotated("secret/svc-" + i + "/db").with(new WriteTimes(List.of(written), false)));
+      changes.add(
+          rotated("secret/svc-" + i + "/db")
+              .withWriteTimes(new WriteTimes(List.of(written), false)));
     }
     for (int i = 0; i < 38; i++) {
       changes.add(change(Action.CREATE, "secret/svc-" + i + "/api"));
@@ -174,10 +179,10 @@ public final class SamplePlans {
           change(
               Action.UPDATE,
               name,
-              new FieldDiff.Members("bound_service_account_names", List.of("*"), List.of("app"))));
+              new FieldDiff.Elements("bound_service_account_names", List.of("*"), List.of("app"))));
     }
     return report(
         Operation.UNDO,
-        Plan.of(changes, List.of(), List.of(Notice.WIDER_THAN_REQUESTED.note()), 0));
+        Plan.of(changes, List.of(), List.of(PlanNotice.WIDER_THAN_REQUESTED.note()), 0));
   }
 }

@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -168,13 +168,13 @@ public final class SampleState {
   private void addEngine(String table, String usualType, List<String> words, JsonObject fields) {
     String uuid = words.get(1);
     String namespace = option(words, "in:").orElse("");
-    JsonObject description = ItemTable.TUNING.fields().unflatten(fields);
+    JsonObject description = ItemTable.TUNING.fieldRules().unflatten(fields);
     description.addProperty("type", option(words, "type:").orElse(usualType));
     description.addProperty("uuid", uuid);
     description.addProperty("accessor", uuid);
     description.addProperty("path", words.get(2));
     Mount mount = new Mount(table, description);
-    String folder = folderOf(namespace) + mount.folder();
+    String folder = folderOf(namespace) + mount.storagePrefix();
     engines.put(
         uuid,
         new MountState(
@@ -203,7 +203,7 @@ public final class SampleState {
   }
 
   private void addQuota(List<String> words, JsonObject fields) {
-    String name = Quotas.FOLDER + words.get(1);
+    String name = Quotas.PREFIX + words.get(1);
     fields.addProperty("mount_path", words.get(2).equals("-") ? "" : words.get(2));
     fields.addProperty("rate", words.get(3));
     addItem("sys", name, fields);
@@ -216,29 +216,30 @@ public final class SampleState {
     items.put(item.id(), item);
   }
 
-  private RecordName record(String uuid, String name) {
+  private ParsedStorageKey record(String uuid, String name) {
     MountState mounted = engines.get(uuid);
     NamespacedMount engine = mounted.mount();
-    return new RecordName(
+    return new ParsedStorageKey(
         ItemTable.find(ItemTable.kindOf(engine.entry()), name),
         engine.namespacePrefix(),
         engine.pathText(),
-        mounted.folder(),
+        mounted.storagePrefix(),
         name);
   }
 
   private void addCorePart(String name, JsonObject content) {
     addPart(
-        new RecordName(ItemTable.find("", name), "", "sys/raw/", "", name),
+        new ParsedStorageKey(ItemTable.find("", name), "", "sys/raw/", "", name),
         content.toString().getBytes(UTF_8));
   }
 
-  private void addPart(RecordName name, byte[] content) {
-    RecordReader.read(name, content, Instant.EPOCH).forEach(part -> parts.put(part.id(), part));
+  private void addPart(ParsedStorageKey parsedKey, byte[] content) {
+    RecordReader.read(parsedKey, content, Instant.EPOCH)
+        .forEach(part -> parts.put(part.id(), part));
   }
 
   private void addIdentity(List<String> words, Identity identity) {
-    String folder = engines.get("identity" + option(words, "in:").orElse("")).folder();
+    String folder = engines.get("identity" + option(words, "in:").orElse("")).storagePrefix();
     identities.computeIfAbsent(folder, _ -> new ArrayList<>()).add(identity);
   }
 

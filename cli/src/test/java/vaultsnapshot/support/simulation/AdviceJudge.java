@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -66,7 +66,7 @@ public record AdviceJudge(
    * step.
    */
   private static final Set<Note.Code> LATER_OBSTACLES =
-      Set.of(Problem.ID_IN_USE, Problem.ISSUER_NAME_IN_USE, MergeSkipReason.LINK_LEFT_OUT);
+      Set.of(ItemProblem.ID_IN_USE, ItemProblem.ISSUER_NAME_IN_USE, MergeSkipReason.LINK_LEFT_OUT);
 
   /** The mount's sentence asks for a missing or empty mount. */
   private static final Pattern NEEDS_ROOM = Pattern.compile("without-.*|mount-replaced");
@@ -272,14 +272,14 @@ public record AdviceJudge(
         && !second.fields(path).isEmpty()
         && second.fields(path).stream()
             .allMatch(field ->
-                field instanceof FieldDiff.Members members
+                field instanceof FieldDiff.Elements members
                     && names.containsAll(members.added())
                     && names.containsAll(members.removed()));
   }
 
   private boolean hadOtherId(String path) {
     return !Collections.disjoint(
-        first.codes(path), Set.of(Omission.ID_OF_COPY, Problem.IDENTITY_RECREATED));
+        first.codes(path), Set.of(IntendedOmission.ID_OF_COPY, ItemProblem.IDENTITY_RECREATED));
   }
 
   /** A group that gets its original ID back also gets its members back. */
@@ -299,7 +299,7 @@ public record AdviceJudge(
   private boolean isRelink(JsonPlan second, String group, FieldDiff field) {
     String folder =
         field.name().equals("members") ? "identity/entity/name/" : "identity/group/name/";
-    return field instanceof FieldDiff.Members links
+    return field instanceof FieldDiff.Elements links
         && links.name().matches("members|parent_groups")
         && links.removed().stream().map(folder::concat).allMatch(this::hadOtherId)
         && links.added().stream()
@@ -312,21 +312,21 @@ public record AdviceJudge(
     return first
             .notes(group)
             .contains(
-                MergeSkipReason.LINK_TO_NAMESAKE.about(
+                MergeSkipReason.LINK_TO_NAMESAKE.noteAbout(
                     List.of(entity, new FullPath(group), entity)))
-        && second.notes(group).contains(MergeSkipReason.LINKED_TO_COPY.about(entity));
+        && second.notes(group).contains(MergeSkipReason.LINKED_TO_COPY.noteAbout(entity));
   }
 
   /** An alias has one owner, so another entity loses each one that the named entity gets back. */
   private static boolean onlyReturnsAliases(JsonPlan plan, String other, String named) {
     return plan.changes().containsKey(named)
         && plan.fields(other).size() == 1
-        && plan.fields(other).getFirst() instanceof FieldDiff.Members lost
+        && plan.fields(other).getFirst() instanceof FieldDiff.Elements lost
         && lost.name().equals("aliases")
         && lost.added().isEmpty()
         && plan.fields(named).stream()
             .anyMatch(field ->
-                field instanceof FieldDiff.Members gained
+                field instanceof FieldDiff.Elements gained
                     && gained.added().containsAll(lost.removed()));
   }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
@@ -14,14 +14,14 @@ public final class AllSecrets implements KvSecrets.SecretFilter {
   private AllSecrets() {}
 
   /** Reads all secrets of an engine. */
-  public static void read(KvSecrets secrets, String engine, Content.Visitor<KvSecret> receiver)
+  public static void read(KvSecrets secrets, String engine, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     secrets.read(
         secrets.namespace().mountOf(engine).orElseThrow(), List.of(""), new AllSecrets(), receiver);
   }
 
   @Override
-  public boolean wants(String name) {
+  public boolean recordAndTestWanted(String name) {
     return true;
   }
 

@@ -27,7 +27,7 @@ public final class CraftedSnapshot {
   public CraftedSnapshot(OpenSnapshot original) throws IOException {
     this.original = original;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
-      meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       while (reader.next("")) {
         records.put(reader.key(), reader.value());
       }
@@ -80,7 +80,7 @@ public final class CraftedSnapshot {
   /** Moves the seal's records to the places in OpenBao's design for several seals. */
   public CraftedSnapshot withMovedSeal() {
     records.put("core/seals/default/shamir-config", records.remove("core/seal-config"));
-    records.put("core/seals/default/encrypted-root", records.remove(SealedSnapshot.ROOT_KEY));
+    records.put("core/seals/default/encrypted-root", records.remove(SealedSnapshot.ROOT_KEY_ENTRY));
     return this;
   }
 
@@ -89,7 +89,7 @@ public final class CraftedSnapshot {
     for (String key : records.keySet().stream().filter(each -> each.endsWith(end)).toList()) {
       with(
           key.substring(0, key.length() - end.length()) + newEnd,
-          original.json(key, records.remove(key)));
+          original.decryptJson(key, records.remove(key)));
     }
     return this;
   }

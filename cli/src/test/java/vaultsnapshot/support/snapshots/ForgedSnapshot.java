@@ -20,7 +20,7 @@ public final class ForgedSnapshot {
 
   public ForgedSnapshot(Path original) throws IOException {
     try (EntryReader reader = new EntryReader(Files.newInputStream(original))) {
-      meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       while (reader.next("")) {
         records.put(reader.key(), reader.value());
       }

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -70,7 +70,7 @@ public final class KvSnapshot {
       KvMount mount = mount(base);
       Set<String> removed =
           Set.of(names(base).metadataKey(name(0)), KvVersions.key(mount, salt(base), name(0), 1));
-      var meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       long stateBytes = meta.get("Size").getAsLong() - sizeBytes(written, removed);
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
@@ -104,13 +104,13 @@ public final class KvSnapshot {
     return KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
   }
 
-  private static KvNames names(OpenSnapshot base) throws IOException {
-    return KvNames.of(base.namespace(""), mount(base)).orElseThrow();
+  private static KvPathCipher names(OpenSnapshot base) throws IOException {
+    return KvPathCipher.of(base.namespace(""), mount(base)).orElseThrow();
   }
 
   private static String salt(OpenSnapshot base) throws IOException {
-    String key = mount(base).storage() + "salt";
-    return new String(base.getAll(Set.of(key)).get(key), UTF_8);
+    String key = mount(base).dataStoragePrefix() + "salt";
+    return new String(base.readAll(Set.of(key)).get(key), UTF_8);
   }
 
   private static void write(OutputStream out, OpenSnapshot base, int secrets, int realNames)
@@ -124,7 +124,7 @@ public final class KvSnapshot {
         stateBytes += entry(reader.key(), value).length;
       }
       stateBytes += addSecrets(base, entries, secrets, realNames);
-      var meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
           out,
@@ -145,7 +145,7 @@ public final class KvSnapshot {
       OpenSnapshot base, Map<String, Supplier<byte[]>> entries, int secrets, int realNames)
       throws IOException {
     KvMount mount = mount(base);
-    KvNames names = names(base);
+    KvPathCipher cipher = names(base);
     String salt = salt(base);
     byte[] data = field(1, Json.of("value", VALUE).toString().getBytes(UTF_8));
     int overhead = base.keyring().encrypt("", new byte[0]).length;
@@ -155,10 +155,10 @@ public final class KvSnapshot {
     long bytes = 0;
     for (int i = 0; i < secrets; i++) {
       random.nextBytes(randomName);
-      String folder = folders.computeIfAbsent(i % FOLDERS, n -> names.metadataKey("team-" + n));
+      String folder = folders.computeIfAbsent(i % FOLDERS, n -> cipher.metadataKey("team-" + n));
       String key =
           i < realNames
-              ? names.metadataKey(name(i))
+              ? cipher.metadataKey(name(i))
               : folder + "/" + Base64.getUrlEncoder().encodeToString(randomName);
       String version = KvVersions.key(mount, salt, name(i), 1);
       byte[] metadata = metadata(name(i));

@@ -140,7 +140,7 @@ public final class OpenableSnapshots {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
       while (reader.next("")) {
-        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY);
+        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY_ENTRY);
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
       }

@@ -23,8 +23,8 @@ import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.support.backup.BackupFixture;
@@ -100,7 +100,8 @@ final class LoadBalancerIT {
       for (int i = 0; i < 3; i++) {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
-        Restore restore = new Restore(session, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME);
+        Restore restore =
+            new Restore(session, target, NetworkSpeed.LOCAL, _ -> {}, PollingClock.REAL_TIME);
         restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false, () -> {});
         assertThat(restore.sealedItself()).isFalse();
       }

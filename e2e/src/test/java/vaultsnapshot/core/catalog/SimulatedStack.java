@@ -201,7 +201,7 @@ final class SimulatedStack {
   private void tag() throws InterruptedException {
     boolean denied = bucket.refusals > 0;
     try {
-      new RetentionTagger(catalog()).tagDue();
+      new RetentionTagger(catalog()).tagExpired();
     } catch (IOException failure) {
       assertThat(denied).as(failure.toString()).isTrue();
     }
@@ -222,7 +222,11 @@ final class SimulatedStack {
     bucket.now = now;
     log.reset();
     AuditReport report =
-        new Audit(catalog().until(now.plus(TIMEOUT)), Optional.empty(), log(), () -> bucket.now)
+        new Audit(
+                catalog().withDeadline(now.plus(TIMEOUT)),
+                Optional.empty(),
+                log(),
+                () -> bucket.now)
             .run();
     boolean hasRead = report.readBack().contains(newest());
     assertThat(hasRead || !readsNewest).as("the audit at %s read %s", now, newest()).isTrue();
@@ -246,7 +250,8 @@ final class SimulatedStack {
     keptByUsers.put(
         key, days == 0 ? Instant.MAX : last.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
     withReceipt(key)
-        .forEach(each -> bucket.tags(each).put(Tier.TAG, days == 0 ? "kept" : "until-" + last));
+        .forEach(
+            each -> bucket.tags(each).put(RetentionTier.TAG, days == 0 ? "kept" : "until-" + last));
   }
 
   List<String> withReceipt(String key) {
@@ -269,14 +274,15 @@ final class SimulatedStack {
   boolean awaitsTag() {
     return bucket.keys().stream()
         .filter(key -> key.endsWith(".snap"))
-        .filter(key -> !Tier.isTag(bucket.tags(key).getOrDefault(Tier.TAG, "")))
+        .filter(key ->
+            !RetentionTier.isExpiryTagValue(bucket.tags(key).getOrDefault(RetentionTier.TAG, "")))
         .filter(key -> keptByUsers.getOrDefault(key, Instant.MIN).isBefore(now))
         .anyMatch(key -> ordinaryEnd(key).isBefore(now));
   }
 
   /** Returns when a snapshot expires if nobody keeps it. */
   Instant ordinaryEnd(String key) {
-    return all.get(key).name().manual()
+    return all.get(key).name().isManual()
         ? ordinaryPromise(key)
         : RetentionPromise.keptUntil(all, key, scenario.retention());
   }
@@ -305,7 +311,7 @@ final class SimulatedStack {
   }
 
   private SnapshotCatalog catalog() {
-    return bucket.catalog(FakeBucket.settings(scenario.retention())).until(now.plus(DAY));
+    return bucket.catalog(FakeBucket.settings(scenario.retention())).withDeadline(now.plus(DAY));
   }
 
   private Log log() {

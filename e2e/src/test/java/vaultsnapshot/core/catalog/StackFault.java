@@ -100,7 +100,7 @@ enum StackFault {
   private static void deleteKept(SimulatedStack stack) throws IOException, InterruptedException {
     String key =
         stack.untagged().stream()
-            .filter(each -> !stack.all.get(each).name().manual())
+            .filter(each -> !stack.all.get(each).name().isManual())
             .min(Comparator.comparing(stack::ordinaryEnd))
             .orElseThrow();
     stack.keep(key, 0);
@@ -166,7 +166,7 @@ enum StackFault {
       return;
     }
     List<String> keys = stack.withReceipt(victim.get());
-    stack.bucket.tags(keys.getFirst()).put(Tier.TAG, "hourly");
+    stack.bucket.tags(keys.getFirst()).put(RetentionTier.TAG, "hourly");
     requireAlert(stack, days, "expired: " + keys.getFirst());
     assertThat(stack.deletedEarly()).containsExactly(keys.getFirst());
     requireNoNewAlert(stack, 1);

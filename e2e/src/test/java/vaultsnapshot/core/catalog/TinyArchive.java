@@ -4,7 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.ArchiveVerifier;
-import vaultsnapshot.core.archive.LastingData;
+import vaultsnapshot.core.archive.LongLivedSize;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.backup.TestReceipts;
@@ -53,8 +53,8 @@ final class TinyArchive {
             CONTENT.meta().index(),
             CONTENT.meta().term(),
             Optional.empty(),
-            CONTENT.entries(),
-            Optional.of(new LastingData(secrets, secrets * 100)),
+            CONTENT.entryCount(),
+            Optional.of(new LongLivedSize(secrets, secrets * 100)),
             List.of()),
         previousKey,
         Optional.empty());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.ExpiringTokens;
 
@@ -85,7 +85,7 @@ public final class BusyPauseBench {
       String output = cluster.output();
       Round round =
           new Round(
-              isBack && !output.contains(PauseProgress.text(Stage.REPEATING)),
+              isBack && !output.contains(PauseProgress.text(RestoreStage.REPEATING)),
               client.longestGapSeconds(),
               PauseBench.seconds(PauseBench.ESTIMATE, output));
       System.out.println(round.atFirstAttempt() ? round : round + "\n" + output);

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
@@ -79,14 +79,14 @@ public final class LostWritesTrial {
     long attempts = 0;
     while (!command.isDone()) {
       Instant now = Instant.now();
-      if (count(Stage.PAUSING) + count(Stage.REPEATING) > attempts) {
+      if (count(RestoreStage.PAUSING) + count(RestoreStage.REPEATING) > attempts) {
         attempts++;
         // The attempt takes its snapshot when the next interval begins.
         next =
             now.plus(MetricsInterval.untilNext(now))
                 .plusMillis(random.nextLong(MetricsInterval.LENGTH.toMillis()));
       }
-      if (count(Stage.APPLYING) > 0 && accepted.isAfter(now)) {
+      if (count(RestoreStage.APPLYING) > 0 && accepted.isAfter(now)) {
         accepted = now;
       }
       if (now.isAfter(next)) {
@@ -117,7 +117,7 @@ public final class LostWritesTrial {
         write.kind(), write.confirmedAt(), accepted);
   }
 
-  private long count(Stage stage) throws IOException {
+  private long count(RestoreStage stage) throws IOException {
     return cluster.output().lines().filter(PauseProgress.text(stage)::equals).count();
   }
 

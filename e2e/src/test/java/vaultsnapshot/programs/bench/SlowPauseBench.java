@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.WorkingClients;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -69,8 +69,10 @@ public final class SlowPauseBench {
               estimate,
               downtime,
               downtime / estimate,
-              output.contains(PauseProgress.text(Stage.REPEATING)) ? ", with several attempts" : "",
-              output.contains(StageTexts.UNGUARDED) ? ", without the deadlock guard" : "");
+              output.contains(PauseProgress.text(RestoreStage.REPEATING))
+                  ? ", with several attempts"
+                  : "",
+              output.contains(StageTexts.NO_DEADLOCK_GUARD) ? ", without the deadlock guard" : "");
     }
   }
 }

@@ -194,7 +194,7 @@ public final class Demo {
   }
 
   private static JsonObject json(String text) {
-    return Json.object(text).orElseThrow(() -> new IllegalStateException("not JSON: " + text));
+    return Json.parseObject(text).orElseThrow(() -> new IllegalStateException("not JSON: " + text));
   }
 
   private static String text(JsonObject object, String name) {

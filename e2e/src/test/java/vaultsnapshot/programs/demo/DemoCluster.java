@@ -57,7 +57,7 @@ record DemoCluster(LocalCluster vault) {
   static JsonObject backUp(Map<String, String> functionVariables, String event) {
     FunctionOptions options = FunctionOptions.packaged(functionVariables).using(LocalAws.shared());
     try (FunctionProcess function = FunctionProcess.start(options)) {
-      return Json.object(function.invoke(event, TIMEOUT).successBody()).orElseThrow();
+      return Json.parseObject(function.invoke(event, TIMEOUT).successBody()).orElseThrow();
     }
   }
 }

@@ -98,7 +98,8 @@ public final class TryModule {
   private void run(Path archive) throws Exception {
     installFromUrl(archive);
     apply();
-    JsonObject outputs = Json.object(project.type("terraform output -json backup")).orElseThrow();
+    JsonObject outputs =
+        Json.parseObject(project.type("terraform output -json backup")).orElseThrow();
     JsonObject receipt = backUpThroughTheCreatedLogin(outputs);
     assertThat(project.type("terraform plan")).contains("No changes.");
     checkLoginAndTags(outputs);
@@ -276,11 +277,11 @@ public final class TryModule {
     assertThat(state)
         .doesNotContain(role.roleId(), role.secretId(), "PRIVATE KEY")
         .doesNotContainPattern("hv[sb]\\.\\w{20}");
-    assertThat(Json.objects(Json.object(state).orElseThrow(), "resources"))
+    assertThat(Json.objects(Json.parseObject(state).orElseThrow(), "resources"))
         .filteredOn(resource -> text(resource, "type").equals("aws_secretsmanager_secret_version"))
         .flatMap(resource -> Json.objects(resource, "instances"))
         .map(instance -> text(instance.getAsJsonObject("attributes"), "secret_string"))
-        .flatMap(secret -> Json.object(secret).orElseThrow().keySet())
+        .flatMap(secret -> Json.parseObject(secret).orElseThrow().keySet())
         .containsExactlyInAnyOrder("method", "mount", "role", "sts_region", "ca_cert");
   }
 
@@ -352,7 +353,7 @@ public final class TryModule {
 
   private JsonObject backUp(String options) throws IOException, InterruptedException {
     project.type(CLI + "backup --json " + options + " > receipt.json");
-    JsonObject receipt = Json.object(project.read("receipt.json")).orElseThrow();
+    JsonObject receipt = Json.parseObject(project.read("receipt.json")).orElseThrow();
     assertThat(text(receipt, "status")).isEqualTo("stored");
     return receipt;
   }

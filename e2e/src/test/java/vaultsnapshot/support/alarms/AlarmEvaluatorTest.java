@@ -44,7 +44,7 @@ final class AlarmEvaluatorTest {
       }
     }
     JsonObject alarm =
-        Json.object(
+        Json.parseObject(
                 """
                 {"Namespace": "Space", "MetricName": "Name", "Statistic": "Maximum", "Period": 60,
                 "EvaluationPeriods": 3, "ComparisonOperator": "GreaterThanThreshold", "Threshold": 0}

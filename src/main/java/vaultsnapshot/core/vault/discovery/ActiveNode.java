@@ -39,9 +39,9 @@ public record ActiveNode(
     if (index < raftAppliedIndex) {
       // A snapshot can be stale although its download succeeded: OpenBao standbys return 200 with
       // old data, even after they were removed from the cluster.
-      throw VaultException.temporary(
+      throw VaultException.retryable(
           "The snapshot just downloaded from %s was rejected because it is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have served the request. %s"
-              .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER));
+              .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER_ADVICE));
     }
   }
 

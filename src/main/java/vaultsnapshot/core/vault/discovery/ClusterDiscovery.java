@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.TrustedHosts;
@@ -43,10 +43,10 @@ public final class ClusterDiscovery {
   private final List<NodeStatus> nodes = new ArrayList<>();
   private final Map<URI, VaultException> failures = new LinkedHashMap<>();
   private final Set<URI> postponed = new LinkedHashSet<>();
-  private final Set<URI> cutOff = new LinkedHashSet<>();
+  private final Set<URI> standbysWithoutLeader = new LinkedHashSet<>();
 
   /** The failed connections to other nodes behind an address at which one node has responded. */
-  private final List<VaultException> hiddenFailures = new ArrayList<>();
+  private final List<VaultException> failuresBehindBalancer = new ArrayList<>();
 
   /** Creates a search for the active node. Each instance can be used only once. */
   public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
@@ -64,7 +64,7 @@ public final class ClusterDiscovery {
    * @throws VaultException if no active node was found, or the addresses belong to several clusters
    */
   public ActiveNode find() throws VaultException, InterruptedException {
-    readStatuses(withinReach(addresses));
+    readStatuses(postponeUnreachable(addresses));
     searchFurther();
     return activeNode();
   }
@@ -76,7 +76,7 @@ public final class ClusterDiscovery {
    * @throws VaultException.NoLeader if it seems to have none
    */
   public ActiveNode findOrDiagnose() throws VaultException, InterruptedException {
-    readStatuses(withinReach(addresses));
+    readStatuses(postponeUnreachable(addresses));
     searchFurther();
     requireSignOfLeader();
     // A standby reaches a leader, which may have been elected during the search.
@@ -93,10 +93,10 @@ public final class ClusterDiscovery {
    */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     readStatuses(addresses);
-    addresses.stream().filter(this::hasTimedOut).forEach(transport::postpone);
+    addresses.stream().filter(this::hasTimedOut).forEach(transport::deprioritize);
     requireSingleCluster();
     for (URI address : nodes.isEmpty() ? addresses : addresses.subList(0, 1)) {
-      Optional<ServingAddress> unsealed = withoutRaftStatus(address);
+      Optional<ServingAddress> unsealed = findUnsealedFallback(address);
       if (unsealed.isPresent()) {
         return unsealed.get();
       }
@@ -129,7 +129,7 @@ public final class ClusterDiscovery {
    * Returns the address if its server is unsealed, but didn't reveal its role. Data requests still
    * work if the storage isn't Raft, or a gateway or rate limit rejects the status requests.
    */
-  private Optional<ServingAddress> withoutRaftStatus(URI address) throws InterruptedException {
+  private Optional<ServingAddress> findUnsealedFallback(URI address) throws InterruptedException {
     VaultException failure = failures.get(address);
     if (failure == null
         || hasTimedOut(address)
@@ -138,7 +138,7 @@ public final class ClusterDiscovery {
       return Optional.empty();
     }
     try {
-      return Optional.of(statusReader.seal(address))
+      return Optional.of(statusReader.readSealStatus(address))
           .filter(seal -> !seal.sealed())
           .map(seal -> new ServingAddress(address, seal));
     } catch (VaultException unusable) {
@@ -148,7 +148,7 @@ public final class ClusterDiscovery {
 
   /** Asks the leaders that standbys report, and the other nodes behind each configured address. */
   private void searchFurther() throws VaultException, InterruptedException {
-    readStatuses(withinReach(otherLeaders()));
+    readStatuses(postponeUnreachable(collectReportedLeaders()));
     if (!hasLeader()) {
       searchBehindAddresses();
     }
@@ -184,10 +184,11 @@ public final class ClusterDiscovery {
   /** Returns the first standby that seems to reach a leader. */
   private Optional<NodeStatus> forwardingStandby() throws InterruptedException {
     for (NodeStatus node : nodes) {
-      if (!cutOff.contains(node.address()) && !statusReader.isCutOff(node.address())) {
+      if (!standbysWithoutLeader.contains(node.address())
+          && !statusReader.isCutOffFromLeader(node.address())) {
         return Optional.of(node);
       }
-      cutOff.add(node.address());
+      standbysWithoutLeader.add(node.address());
     }
     return Optional.empty();
   }
@@ -203,13 +204,15 @@ public final class ClusterDiscovery {
     }
     List<String> observations =
         Stream.concat(
-                cutOff.stream().map(address -> address + " is unsealed, but reaches no leader"),
-                allFailures().map(failure -> failure.observation().orElse(failure.getMessage())))
+                standbysWithoutLeader.stream()
+                    .map(address -> address + " is unsealed, but reaches no leader"),
+                allFailures()
+                    .map(failure -> failure.messageWithoutAdvice().orElse(failure.getMessage())))
             .toList();
     throw new VaultException.NoLeader(
         "No active node was found. %s. %sIf this lasts for more than a minute, quorum may be lost: follow docs/outage/quorum-lost.md"
             .formatted(
-                Problems.firstOf(observations, ". "),
+                InputProblems.joinFirstTen(observations, ". "),
                 nodes.isEmpty()
                     ? "A load balancer or tunnel seems to have no healthy node. Check its targets. "
                     : ""));
@@ -226,7 +229,7 @@ public final class ClusterDiscovery {
   }
 
   private Stream<VaultException> allFailures() {
-    return Stream.concat(failures.values().stream(), hiddenFailures.stream());
+    return Stream.concat(failures.values().stream(), failuresBehindBalancer.stream());
   }
 
   /**
@@ -234,8 +237,8 @@ public final class ClusterDiscovery {
    * but never responded, are added to {@code postponed} instead. Waiting for their timeouts would
    * prolong the downtime of a pause.
    */
-  private List<URI> withinReach(Collection<URI> targets) {
-    targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);
+  private List<URI> postponeUnreachable(Collection<URI> targets) {
+    targets.stream().filter(transport::hasNeverResponded).forEach(postponed::add);
     return targets.stream().filter(address -> !postponed.contains(address)).toList();
   }
 
@@ -243,7 +246,7 @@ public final class ClusterDiscovery {
   private void readStatuses(Collection<URI> targets) throws InterruptedException {
     List<Callable<NodeStatus>> requests =
         targets.stream()
-            .map(address -> (Callable<NodeStatus>) () -> statusReader.status(address))
+            .map(address -> (Callable<NodeStatus>) () -> statusReader.readStatus(address))
             .toList();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Iterator<URI> address = targets.iterator();
@@ -269,13 +272,13 @@ public final class ClusterDiscovery {
       VaultException failure = failures.get(address);
       boolean isSilent =
           failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
-      if (transport.isOutOfReach(address) || isSilent) {
+      if (transport.hasNeverResponded(address) || isSilent) {
         // Skip an address that didn't respond or failed with a transient error, because each
         // attempt could take a full timeout.
         continue;
       }
       try {
-        NodeStatus found = statusReader.search(address);
+        NodeStatus found = statusReader.readStatusThroughBalancer(address);
         if (found.leadership().isLeader()) {
           nodes.add(found);
           return;
@@ -289,21 +292,21 @@ public final class ClusterDiscovery {
       } catch (VaultException unusable) {
         boolean firstConnected = failure == null || failure.getCause() == null;
         if (firstConnected && unusable.getCause() != null) {
-          hiddenFailures.add(unusable);
+          failuresBehindBalancer.add(unusable);
         }
       }
     }
   }
 
-  private Set<URI> otherLeaders() {
+  private Set<URI> collectReportedLeaders() {
     Set<URI> leaders = new LinkedHashSet<>();
     for (NodeStatus node : nodes) {
       if (!node.leadership().isLeader() && node.leadership().leaderAddress().isPresent()) {
         String leader = node.leadership().leaderAddress().get();
         try {
           leaders.addAll(
-              trustedHosts.checkLeader(
-                  VaultOperation.LEADER.at(node.address()), node.address(), leader));
+              trustedHosts.trustedLeaderAddresses(
+                  VaultOperation.LEADER.errorPrefix(node.address()), node.address(), leader));
         } catch (VaultException refused) {
           if (!node.isStandbyBehindTunnel()) {
             failures.put(node.address(), refused);
@@ -320,7 +323,7 @@ public final class ClusterDiscovery {
       throw new VaultException(
           "VAULT_ADDR contains addresses of several clusters: %s. List only one cluster's nodes in VAULT_ADDR. Use one function and one Secrets Manager secret for each cluster"
               .formatted(
-                  Problems.firstOf(
+                  InputProblems.joinFirstTen(
                       nodes.stream()
                           .map(node -> node.address() + " belongs to " + node.clusterId())
                           .toList(),
@@ -339,7 +342,9 @@ public final class ClusterDiscovery {
             .filter(node -> node.leadership().leaderAddress().isPresent())
             .findFirst()
             .map(node ->
-                node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
+                node.isStandbyBehindTunnel()
+                    ? VaultErrorHints.TUNNEL_ADVICE
+                    : VaultErrorHints.BALANCER_ADVICE);
     // After a 429, don't claim that there is no active node: the node that rejected the request may
     // be the active node of a healthy cluster.
     boolean isLimited = hasFailure(VaultException.RateLimited.class);
@@ -347,10 +352,10 @@ public final class ClusterDiscovery {
         (isLimited
                 ? "A rate limit blocked the search for the active node. "
                 : "No active node was found. ")
-            + Problems.firstOf(reasons, ". ")
+            + InputProblems.joinFirstTen(reasons, ". ")
             + hint.map(text -> ". " + text).orElse("");
     boolean permanent =
         nodes.isEmpty() && failures.values().stream().noneMatch(VaultException::canRetry);
-    return permanent ? new VaultException(message) : VaultException.temporary(message);
+    return permanent ? new VaultException(message) : VaultException.retryable(message);
   }
 }

@@ -28,7 +28,7 @@ public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, lon
       return Optional.empty();
     }
     Optional<String> leader =
-        Json.line(json, "leader_address").filter(address -> !address.isBlank());
+        Json.printableText(json, "leader_address").filter(address -> !address.isBlank());
     return Optional.of(new LeaderStatus(isLeader, leader, applied.get()));
   }
 }

@@ -24,10 +24,10 @@ public record NodeStatusReader(RequestSender sender) {
    * @throws vaultsnapshot.core.vault.http.VaultException if the node is unreachable, sealed,
    *     uninitialized, removed or a disaster recovery secondary, or doesn't use Raft
    */
-  NodeStatus status(URI address) throws VaultException, InterruptedException {
+  NodeStatus readStatus(URI address) throws VaultException, InterruptedException {
     requireUsable(address);
     // Call sys/leader last, so that the Raft index in its response is as recent as possible.
-    return status(address, unsealedStatus(address), leadership(address));
+    return toStatus(address, unsealedStatus(address), readLeaderStatus(address));
   }
 
   /**
@@ -35,16 +35,17 @@ public record NodeStatusReader(RequestSender sender) {
    * Reconnects until it reaches the active node, and returns a standby's status if that doesn't
    * succeed.
    */
-  NodeStatus search(URI address) throws VaultException, InterruptedException {
-    LeaderStatus leadership = findLeader(address);
+  NodeStatus readStatusThroughBalancer(URI address) throws VaultException, InterruptedException {
+    LeaderStatus leadership = readLeaderStatusPreferringActive(address);
     askServingNode(() -> requireUsable(address));
     // A load balancer may pick a sealed node, which doesn't report its cluster's ID and name.
-    return status(address, askServingNode(() -> unsealedStatus(address)), leadership);
+    return toStatus(address, askServingNode(() -> unsealedStatus(address)), leadership);
   }
 
   /** Returns the leader's {@code api_addr}, if the nodes report it. */
-  public Optional<String> leaderAddress(URI address) throws VaultException, InterruptedException {
-    return askServingNode(() -> leadership(address)).leaderAddress();
+  public Optional<String> readLeaderAddress(URI address)
+      throws VaultException, InterruptedException {
+    return askServingNode(() -> readLeaderStatus(address)).leaderAddress();
   }
 
   /**
@@ -54,7 +55,7 @@ public record NodeStatusReader(RequestSender sender) {
    * elected. So this sends a request that only a leader handles. It has no token, so a leader
    * returns 403. A standby that can't forward it redirects, fails, or doesn't respond.
    */
-  boolean isCutOff(URI standby) throws InterruptedException {
+  boolean isCutOffFromLeader(URI standby) throws InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.FORWARDING);
     try {
       int status = askServingNode(() -> sender.sendForStatus(standby, request));
@@ -79,17 +80,17 @@ public record NodeStatusReader(RequestSender sender) {
       try {
         return question.ask();
       } catch (VaultException.CannotServe otherNode) {
-        sender.transport().connectToOtherNodes(start);
+        sender.transport().prepareRetryOnOtherNode(start);
       }
     }
     return question.ask();
   }
 
   private SealStatus unsealedStatus(URI address) throws VaultException, InterruptedException {
-    SealStatus seal = seal(address);
+    SealStatus seal = readSealStatus(address);
     if (seal.sealed()) {
       throw new VaultException.CannotServe(
-          VaultOperation.SEAL_STATUS.at(address) + "the node is sealed. Unseal it", true);
+          VaultOperation.SEAL_STATUS.errorPrefix(address) + "the node is sealed. Unseal it", true);
     }
     requireRaft(address, seal);
     return seal;
@@ -100,24 +101,24 @@ public record NodeStatusReader(RequestSender sender) {
     if (!storage.equals("raft")) {
       throw new VaultException(
           "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up that storage backend with its own tools"
-              .formatted(VaultOperation.SEAL_STATUS.at(address), storage));
+              .formatted(VaultOperation.SEAL_STATUS.errorPrefix(address), storage));
     }
   }
 
-  private static NodeStatus status(URI address, SealStatus seal, LeaderStatus leadership)
+  private static NodeStatus toStatus(URI address, SealStatus seal, LeaderStatus leadership)
       throws VaultException {
     String clusterId =
         seal.clusterId()
             .orElseThrow(() ->
-                VaultException.temporary(
+                VaultException.retryable(
                     "%sthe node reports no cluster_id yet. Try again later"
-                        .formatted(VaultOperation.SEAL_STATUS.at(address))));
+                        .formatted(VaultOperation.SEAL_STATUS.errorPrefix(address))));
     return new NodeStatus(address, seal, clusterId, leadership);
   }
 
-  public SealStatus seal(URI address) throws VaultException, InterruptedException {
+  public SealStatus readSealStatus(URI address) throws VaultException, InterruptedException {
     return SealStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.SEAL_STATUS)))
-        .orElseThrow(() -> VaultOperation.SEAL_STATUS.missing(address, "seal status"));
+        .orElseThrow(() -> VaultOperation.SEAL_STATUS.missingContentError(address, "seal status"));
   }
 
   /**
@@ -127,11 +128,12 @@ public record NodeStatusReader(RequestSender sender) {
    * <p>Each connection through a load balancer, or to a DNS name with several IP addresses, can
    * lead to another node. The last connection stays open, so the next requests reach the same node.
    */
-  public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
+  public LeaderStatus readLeaderStatusPreferringActive(URI address)
+      throws VaultException, InterruptedException {
     if (sender.pin().isPresent()) {
       // Don't search if requests are pinned to one node. They must not move to a new leader, and a
       // search would close the connections that are verified to reach the pinned node.
-      return leadership(address);
+      return readLeaderStatus(address);
     }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
     Optional<LeaderStatus> standby = Optional.empty();
@@ -140,7 +142,7 @@ public record NodeStatusReader(RequestSender sender) {
         i++) {
       Instant start = Instant.now();
       try {
-        LeaderStatus status = leadership(address);
+        LeaderStatus status = readLeaderStatus(address);
         if (status.isLeader()) {
           return status;
         }
@@ -148,23 +150,23 @@ public record NodeStatusReader(RequestSender sender) {
       } catch (VaultException unusable) {
         // Keep trying, because the next connection may reach the leader.
       }
-      sender.transport().connectToOtherNodes(start);
+      sender.transport().prepareRetryOnOtherNode(start);
     }
     try {
-      return leadership(address);
+      return readLeaderStatus(address);
     } catch (VaultException.CannotServe lastNode) {
       return standby.orElseThrow(() -> lastNode);
     }
   }
 
-  public LeaderStatus leadership(URI address) throws VaultException, InterruptedException {
+  public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
-    if (sender.pin().isPresent() && !sender.pin().get().accepts(leader)) {
-      throw ActiveNodePin.lostAt(address);
+    if (sender.pin().isPresent() && !sender.pin().get().pinOrMatch(leader)) {
+      throw ActiveNodePin.noLongerActiveError(address);
     }
     return LeaderStatus.read(leader)
         .orElseThrow(() ->
-            VaultOperation.LEADER.missing(
+            VaultOperation.LEADER.missingContentError(
                 address,
                 "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
@@ -175,11 +177,11 @@ public record NodeStatusReader(RequestSender sender) {
     // Trust the status code only if the body is Vault's health JSON. Load balancers and rate limit
     // quotas send the same codes, such as 429 and 503, but without "initialized".
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
-      if (response.status() >= 502 && response.status() <= 504 && !response.hasErrors()) {
-        throw new VaultException.NoTarget(response.failure());
+      if (response.status() >= 502 && response.status() <= 504 && !response.hasErrorList()) {
+        throw new VaultException.NoTarget(response.toException());
       }
       response.requireSuccess();
-      throw VaultOperation.HEALTH.missing(address, "health status");
+      throw VaultOperation.HEALTH.missingContentError(address, "health status");
     }
     String problem =
         switch (response.status()) {
@@ -192,12 +194,12 @@ public record NodeStatusReader(RequestSender sender) {
               "isn't initialized (501). Check that VAULT_ADDR points to the right node. If this is a new cluster, run 'vault operator init'";
           case 503 -> "is sealed (503). Unseal it";
           case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
-          default -> throw response.failure();
+          default -> throw response.toException();
         };
     if (problem.isEmpty()) {
       return response;
     }
-    String message = VaultOperation.HEALTH.at(address) + "the node " + problem;
+    String message = VaultOperation.HEALTH.errorPrefix(address) + "the node " + problem;
     // CannotServe makes the caller try another node. That wouldn't help for a disaster recovery
     // secondary, all of whose nodes return 472.
     throw response.status() == 472

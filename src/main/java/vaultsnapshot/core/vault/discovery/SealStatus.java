@@ -41,9 +41,9 @@ public record SealStatus(
                 type(json),
                 count(json, "n"),
                 count(json, "t"),
-                Json.line(json, "cluster_id").filter(id -> !id.isEmpty()),
+                Json.printableText(json, "cluster_id").filter(id -> !id.isEmpty()),
                 text(json, "cluster_name"),
-                Json.line(json, "storage_type").filter(type -> !type.isEmpty()),
+                Json.printableText(json, "storage_type").filter(type -> !type.isEmpty()),
                 text(json, "version")));
   }
 
@@ -58,7 +58,7 @@ public record SealStatus(
   }
 
   private static String text(JsonObject json, String name) {
-    return Json.line(json, name).orElse("");
+    return Json.printableText(json, name).orElse("");
   }
 
   private static int count(JsonObject json, String name) {

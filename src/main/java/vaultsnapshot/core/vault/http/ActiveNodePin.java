@@ -24,7 +24,7 @@ public final class ActiveNodePin {
    * The identity of the pinned node: its cluster address and {@code active_time}, from the first
    * {@code sys/leader} response of an active node. It is empty until that response arrives.
    */
-  private Optional<String> leadership = Optional.empty();
+  private Optional<String> pinnedLeadership = Optional.empty();
 
   private int closedInARow;
 
@@ -32,7 +32,7 @@ public final class ActiveNodePin {
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
    * node that responds becomes the pinned node.
    */
-  public synchronized boolean accepts(JsonObject leader) {
+  public synchronized boolean pinOrMatch(JsonObject leader) {
     if (!Json.flag(leader, "is_self").orElse(false)) {
       return false;
     }
@@ -40,10 +40,10 @@ public final class ActiveNodePin {
     // share an api_addr, and a listener can hide all addresses.
     Optional<String> reported =
         Optional.of(leader.get("leader_cluster_address") + " " + leader.get("active_time"));
-    if (leadership.isEmpty()) {
-      leadership = reported;
+    if (pinnedLeadership.isEmpty()) {
+      pinnedLeadership = reported;
     }
-    return leadership.equals(reported);
+    return pinnedLeadership.equals(reported);
   }
 
   /**
@@ -66,7 +66,7 @@ public final class ActiveNodePin {
    */
   synchronized boolean prove(
       HttpClientConnection connection, JsonObject leader, boolean staysOpen) {
-    boolean isPinnedNode = accepts(leader);
+    boolean isPinnedNode = pinOrMatch(leader);
     closedInARow = isPinnedNode && !staysOpen ? closedInARow + 1 : 0;
     if (isPinnedNode && staysOpen) {
       proven.add(connection);
@@ -75,9 +75,9 @@ public final class ActiveNodePin {
   }
 
   /** Returns the exception that says that an address no longer leads to the active node. */
-  public static VaultException lostAt(URI address) {
-    return VaultException.temporary(
-        VaultOperation.LEADER.at(address)
+  public static VaultException noLongerActiveError(URI address) {
+    return VaultException.retryable(
+        VaultOperation.LEADER.errorPrefix(address)
             + "the node is no longer the leader, or this address no longer leads to it. Try again in a minute");
   }
 }

@@ -83,6 +83,6 @@ public final class CertificateProblems {
     String subject = certificate.getSubjectX500Principal().getName();
     return subject.isEmpty()
         ? "serial number " + certificate.getSerialNumber().toString(16)
-        : "'" + Printable.line(subject) + "'";
+        : "'" + Printable.escapeLine(subject) + "'";
   }
 }

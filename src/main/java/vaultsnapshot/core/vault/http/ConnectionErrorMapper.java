@@ -41,10 +41,10 @@ public final class ConnectionErrorMapper {
   private final VaultSettings settings;
   private final URI address;
   private final VaultOperation operation;
-  private final Contact contact;
+  private final ConnectionProgress progress;
 
   /** How far any connection to an address has come. */
-  enum Contact {
+  enum ConnectionProgress {
     NONE,
     ASKED_FOR_CERTIFICATE,
     /** The scheme and both certificates are right. */
@@ -52,30 +52,31 @@ public final class ConnectionErrorMapper {
   }
 
   ConnectionErrorMapper(
-      VaultSettings settings, URI address, VaultOperation operation, Contact contact) {
+      VaultSettings settings, URI address, VaultOperation operation, ConnectionProgress progress) {
     this.settings = settings;
     this.address = address;
     this.operation = operation;
-    this.contact = contact;
+    this.progress = progress;
   }
 
   VaultException explain(IOException original) {
     IOException failure = withoutContent(original);
     String observed =
-        operation.at(address)
+        operation.errorPrefix(address)
             + proxy().map(uri -> "through the proxy " + uri + ": ").orElse("")
             + observe(failure);
     List<String> sentences = new ArrayList<>(List.of(observed));
-    sentences.add(advise(failure).orElse(ConnectionHelp.SEE_TABLE));
-    if (contact != Contact.RESPONDED) {
-      sentences.addAll(settings.unused().describe());
+    sentences.add(advise(failure).orElse(ConnectionHelp.SEE_TROUBLESHOOTING));
+    if (progress != ConnectionProgress.RESPONDED) {
+      sentences.addAll(settings.ignoredSettings().describe());
     }
     String message = String.join(". ", sentences);
 
     if (isTlsRefusal(failure)) {
       return new VaultException(message, failure);
     }
-    VaultException broken = VaultException.broken(message, failure).withObservation(observed);
+    VaultException broken =
+        VaultException.connectionFailed(message, failure).setMessageWithoutAdvice(observed);
     return failure instanceof TlsSockets.ClosedSilently
         ? new VaultException.NoTarget(broken)
         : broken;
@@ -113,7 +114,7 @@ public final class ConnectionErrorMapper {
     Throwable root = rootOf(failure);
     boolean isIoError = root instanceof IOException && !(root instanceof SSLException);
     boolean isInHandshake =
-        failure instanceof SSLHandshakeException || contact != Contact.RESPONDED;
+        failure instanceof SSLHandshakeException || progress != ConnectionProgress.RESPONDED;
     return failure instanceof SSLException && isInHandshake && !isIoError;
   }
 
@@ -127,14 +128,14 @@ public final class ConnectionErrorMapper {
       return Optional.of(
           settings
               .proxy()
-              .forcedBy()
+              .vaultProxyVariable()
               .map("To connect without the proxy, unset "::concat)
               .orElse("To connect without the proxy in HTTPS_PROXY, add Vault's host to NO_PROXY"));
     }
     // A server that rejects a certificate sends an alert and closes the connection. The client
     // notices either one first.
     boolean isClosed = root instanceof SocketException || root instanceof NoHttpResponseException;
-    if (contact == Contact.ASKED_FOR_CERTIFICATE
+    if (progress == ConnectionProgress.ASKED_FOR_CERTIFICATE
         && (isAlert(root) || isClosed)
         && !(failure instanceof ConnectException)) {
       return CertificateProblems.ofClient(settings).or(() -> Optional.of(CLIENT_CERTIFICATE));
@@ -147,7 +148,7 @@ public final class ConnectionErrorMapper {
     // The JDK has no separate exception for a certificate that doesn't match the host name.
     if (root instanceof SSLPeerUnverifiedException
         || String.valueOf(root.getMessage()).matches("No (subject alternative|name matching).*")) {
-      return Optional.of(wrongName());
+      return Optional.of(hostNameMismatchAdvice());
     }
     // A signature fails if a configured CA has the issuer's name, but another key.
     if (!(root instanceof CertPathBuilderException
@@ -156,7 +157,7 @@ public final class ConnectionErrorMapper {
             && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR))) {
       return Optional.empty();
     }
-    if (settings.unused().emptyCaFile().isPresent()) {
+    if (settings.ignoredSettings().emptyCaFile().isPresent()) {
       return Optional.of("Save the CA's root certificate in the file that VAULT_CACERT names");
     }
     return Optional.of(
@@ -170,7 +171,7 @@ public final class ConnectionErrorMapper {
    * requests just before them, both wait for the audit devices.
    */
   private boolean isHangingLogin(IOException failure) {
-    return contact == Contact.RESPONDED
+    return progress == ConnectionProgress.RESPONDED
         && (operation == VaultOperation.LOGIN || operation == VaultOperation.LOOK_UP_WRAPPING)
         && !(failure instanceof ConnectTimeoutException)
         && (failure instanceof SocketTimeoutException || failure instanceof BoundedCall.TimedOut);
@@ -186,7 +187,7 @@ public final class ConnectionErrorMapper {
     return message.contains("Received fatal alert");
   }
 
-  private String wrongName() {
+  private String hostNameMismatchAdvice() {
     return (settings.addresses().contains(address)
             ? "In VAULT_ADDR, use a name from the certificate"
             : "A node advertises this address as its api_addr, but the certificate doesn't match it. Correct api_addr, or add the address to the certificate")

@@ -23,19 +23,19 @@ public final class DeniedRequest {
         };
     String encoded = request.path().replaceFirst("^/v1/", "").replaceFirst("\\?.*", "");
     String path = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
-    return "%s%s '%s'".formatted(LABEL, verb, Printable.line(path));
+    return "%s%s '%s'".formatted(LABEL, verb, Printable.escapeLine(path));
   }
 
   /**
    * Cuts the denied path in a message down to its mount and endpoint, so that the denials of
    * similar items compare as equal.
    */
-  public static String withoutItem(String message) {
+  public static String withoutItemPath(String message) {
     return ITEM.matcher(message).replaceFirst("$1");
   }
 
   /** Rewords the message of one item for a list of items with similar denials. */
-  public static String asExample(String message) {
+  public static String rewordAsExample(String message) {
     return message.replace(LABEL, "First denied request: ");
   }
 }

@@ -45,7 +45,7 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.ProxyRoutes;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.vault.http.ConnectionErrorMapper.Contact;
+import vaultsnapshot.core.vault.http.ConnectionErrorMapper.ConnectionProgress;
 
 /**
  * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
@@ -90,7 +90,7 @@ public final class HttpTransport implements Closeable {
 
   private final Set<URI> askedForCertificate = ConcurrentHashMap.newKeySet();
   private final Set<URI> postponed = ConcurrentHashMap.newKeySet();
-  private final Set<URI> vaultAddresses = ConcurrentHashMap.newKeySet();
+  private final Set<URI> confirmedVaultAddresses = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates a transport with its own connection pool.
@@ -180,7 +180,11 @@ public final class HttpTransport implements Closeable {
         ClassicHttpResponse response = client.executeOpen(null, http, context);
         responded.put(address, true);
         return new OpenResponse(
-            request.hiding(settings.headers().secrets()), address, http, response, vaultAddresses);
+            request.redacting(settings.headers().secrets()),
+            address,
+            http,
+            response,
+            confirmedVaultAddresses);
       } catch (RequestExecutor.UnprovenConnectionException otherNode) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {
@@ -191,7 +195,7 @@ public final class HttpTransport implements Closeable {
         responded.putIfAbsent(address, false);
       }
     }
-    throw ActiveNodePin.lostAt(address);
+    throw ActiveNodePin.noLongerActiveError(address);
   }
 
   /**
@@ -199,21 +203,23 @@ public final class HttpTransport implements Closeable {
    * responded. Callers avoid such an address, because behind a firewall each try takes a full
    * timeout. Returns false for a configured address, unless it was postponed.
    */
-  public boolean isOutOfReach(URI address) {
+  public boolean hasNeverResponded(URI address) {
     return (postponed.contains(address) || !settings.addresses().contains(address))
         && !responded.getOrDefault(address, true);
   }
 
   /** Lets searches ask a configured address last, until it responds. Backups never do this. */
-  public void postpone(URI address) {
+  public void deprioritize(URI address) {
     postponed.add(address);
   }
 
-  Contact contactWith(URI address) {
+  ConnectionProgress progressOf(URI address) {
     if (responded.getOrDefault(address, false)) {
-      return Contact.RESPONDED;
+      return ConnectionProgress.RESPONDED;
     }
-    return hasAskedForCertificate(address) ? Contact.ASKED_FOR_CERTIFICATE : Contact.NONE;
+    return hasAskedForCertificate(address)
+        ? ConnectionProgress.ASKED_FOR_CERTIFICATE
+        : ConnectionProgress.NONE;
   }
 
   /** Returns whether the server has asked for a client certificate in a TLS handshake. */
@@ -239,7 +245,7 @@ public final class HttpTransport implements Closeable {
    *
    * @param lastTryStart when the request that reached the wrong node began
    */
-  public void connectToOtherNodes(Instant lastTryStart) throws InterruptedException {
+  public void prepareRetryOnOtherNode(Instant lastTryStart) throws InterruptedException {
     rotateAddressAndJitter(lastTryStart);
     closeIdleConnections();
   }

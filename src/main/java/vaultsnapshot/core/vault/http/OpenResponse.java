@@ -70,7 +70,7 @@ public record OpenResponse(
               address,
               status(),
               retryAfter(),
-              server(),
+              sentBySuffix(),
               new String(text, StandardCharsets.UTF_8));
       if (!vaultAddresses.contains(address) && whole.looksLikeVault()) {
         vaultAddresses.add(address);
@@ -87,24 +87,24 @@ public record OpenResponse(
    *
    * @param answer a description of the response, such as "a web page"
    */
-  public VaultException notFromVault(String answer) {
+  public VaultException notFromVaultError(String answer) {
     return request
         .operation()
-        .notFromVault(address, answer + server(), vaultAddresses.contains(address));
+        .notFromVaultError(address, answer + sentBySuffix(), vaultAddresses.contains(address));
   }
 
   /** Returns the exception for a redirect that isn't a standby's. */
-  VaultException foreignRedirect() {
+  VaultException nonVaultRedirectError() {
     // Show only the scheme, host and port, because the rest can contain a session's secrets.
     Matcher origin = ORIGIN.matcher(header("Location").orElse(""));
     String target = origin.lookingAt() ? " to " + request.redact(origin.group()) : "";
-    return notFromVault("a redirect with status " + status() + target);
+    return notFromVaultError("a redirect with status " + status() + target);
   }
 
   /**
    * Returns a text such as ", sent by nginx", if the Server header names a gateway. Vault has none.
    */
-  private String server() {
+  private String sentBySuffix() {
     return header("Server")
         .filter(name -> name.matches("[\\w./() -]{1,40}"))
         .map(name -> ", sent by " + request.redact(name))
@@ -119,7 +119,7 @@ public record OpenResponse(
     if (status() == 500 || status() == 503) {
       VaultResponse error = peek();
       if (error.cannotServe()) {
-        throw error.failure();
+        throw error.toException();
       }
     }
     return this;
@@ -144,7 +144,7 @@ public record OpenResponse(
     VaultResponse rejection = peek();
     // For sys/health, a 429 without an "errors" field isn't a rate limit. It is a standby's normal
     // status.
-    return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
+    return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrorList();
   }
 
   /**

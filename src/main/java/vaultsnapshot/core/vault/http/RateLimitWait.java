@@ -56,28 +56,28 @@ public final class RateLimitWait {
   }
 
   /** Returns whether to retry a request that has just received a 429. */
-  boolean repeats(URI node, Instant firstTry, Instant deadline) {
+  boolean shouldRetry(URI node, Instant firstTry, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTry.plus(limit))) {
       hasTimedOut = true;
     }
     return !hasTimedOut
-        && now.plus(nextPause(firstTry)).plus(LAST_TRY).isBefore(deadline)
+        && now.plus(nextDelay(firstTry)).plus(LAST_TRY).isBefore(deadline)
         && (hasWaited.get() || !isBlocked.test(node));
   }
 
-  void pause(Instant firstTry) throws InterruptedException {
+  void sleepBeforeRetry(Instant firstTry) throws InterruptedException {
     if (!hasWaited.getAndSet(true)) {
       onFirstWait.run();
     }
-    Thread.sleep(nextPause(firstTry));
+    Thread.sleep(nextDelay(firstTry));
   }
 
   /**
    * Returns the delay before the next retry. It grows with the time already waited, because the
    * server logs every rejected request.
    */
-  private static Duration nextPause(Instant firstTry) {
+  private static Duration nextDelay(Instant firstTry) {
     long waited = Duration.between(firstTry, Instant.now()).toMillis();
     return Duration.ofMillis(
         Math.clamp(waited / 4, FIRST_PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));

@@ -140,7 +140,7 @@ final class RequestExecutor extends HttpRequestExecutor {
       return Json.of();
     }
     byte[] body = EntityUtils.toByteArray(response.getEntity(), MAX_PROOF_BYTES);
-    return Json.object(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
+    return Json.parseObject(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
   }
 
   /**

@@ -45,11 +45,11 @@ public record RequestSender(
   }
 
   /** Returns the same sender with another deadline. */
-  public RequestSender until(Instant other) {
+  public RequestSender withDeadline(Instant other) {
     return new RequestSender(transport, trustedHosts, other, rateLimitWait, pin);
   }
 
-  public RequestSender with(RateLimitWait other) {
+  public RequestSender withRateLimitWait(RateLimitWait other) {
     return new RequestSender(transport, trustedHosts, deadline, other, pin);
   }
 
@@ -95,7 +95,7 @@ public record RequestSender(
   public JsonObject sendForJson(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     VaultResponse response = send(address, request).requireSuccess();
-    return response.json().orElseThrow(() -> response.lacks("JSON object"));
+    return response.json().orElseThrow(() -> response.missingContentError("JSON object"));
   }
 
   /**
@@ -125,7 +125,8 @@ public record RequestSender(
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    return waitingForQuota(each -> reachActiveNode(first, request, each), reader, () -> true);
+    return waitingForQuota(
+        each -> sendRetryingOtherNodes(first, request, each), reader, () -> true);
   }
 
   /** Sends a request once. */
@@ -142,7 +143,7 @@ public record RequestSender(
         response ->
             response.isRateLimited()
                     && isRepeatable.getAsBoolean()
-                    && rateLimitWait.repeats(response.address(), firstTry, deadline)
+                    && rateLimitWait.shouldRetry(response.address(), firstTry, deadline)
                 ? Optional.empty()
                 : Optional.of(reader.read(response));
     while (true) {
@@ -150,7 +151,7 @@ public record RequestSender(
       if (value.isPresent()) {
         return value.get();
       }
-      rateLimitWait.pause(firstTry);
+      rateLimitWait.sleepBeforeRetry(firstTry);
     }
   }
 
@@ -162,7 +163,7 @@ public record RequestSender(
    * cases no node has processed the request, so a retry is safe. A gateway's own error gives no
    * such guarantee, so it is never retried.
    */
-  private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
+  private <T> T sendRetryingOtherNodes(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
     boolean anyNodeWillDo = pin.isEmpty() && !request.operation().isForOneNode();
     Reader<T> ofServingNode =
@@ -170,13 +171,13 @@ public record RequestSender(
     for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
       Instant start = Instant.now();
       try {
-        return followRedirects(first, request, ofServingNode, transport::isOutOfReach);
+        return followRedirects(first, request, ofServingNode, transport::hasNeverResponded);
       } catch (VaultException.Redirected | VaultException.CannotServe unusable) {
         boolean mayRepeat = anyNodeWillDo || unusable instanceof VaultException.Redirected;
         if (!mayRepeat || !Instant.now().isBefore(deadline)) {
           throw unusable;
         }
-        transport.connectToOtherNodes(start);
+        transport.prepareRetryOnOtherNode(start);
       }
     }
     return followRedirects(first, request, reader, _ -> false);
@@ -201,14 +202,14 @@ public record RequestSender(
         return result.value().get();
       }
       if (pin.isPresent() && result.response().status() == 307) {
-        throw ActiveNodePin.lostAt(address).withOutcome(Outcome.REFUSED);
+        throw ActiveNodePin.noLongerActiveError(address).setOutcome(Outcome.REFUSED);
       }
       address =
           result.response().status() == 308
               ? movedTo(result.response(), visited)
               : redirectTarget(result.response(), visited);
       if (skipped.test(address)) {
-        throw deadEnd(request.operation().at(address) + "no connection", first);
+        throw deadEnd(request.operation().errorPrefix(address) + "no connection", first);
       }
     }
   }
@@ -216,8 +217,9 @@ public record RequestSender(
   private static VaultException deadEnd(String problem, URI first) {
     return new VaultException.Redirected(
             "%s. The request was redirected to that address by %s. %s"
-                .formatted(problem, first, VaultErrorHints.BALANCER))
-        .withObservation(first + " redirected the request to a leader that can't be reached");
+                .formatted(problem, first, VaultErrorHints.BALANCER_ADVICE))
+        .setMessageWithoutAdvice(
+            first + " redirected the request to a leader that can't be reached");
   }
 
   /**
@@ -250,7 +252,7 @@ public record RequestSender(
     }
     Result<T> result = exchange(address, request, http, reader);
     if (result.value().isEmpty() && result.response().status() != 307) {
-      throw result.response().foreignRedirect();
+      throw result.response().nonVaultRedirectError();
     } else if (result.value().isEmpty()) {
       // Only Vault's own redirect proves that no node has processed the upload.
       requireLeaderIn(result.response());
@@ -260,7 +262,9 @@ public record RequestSender(
         .orElseThrow(() ->
             new VaultException.Redirected(
                 "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
-                    .formatted(request.operation().at(address), VaultErrorHints.BALANCER)));
+                    .formatted(
+                        request.operation().errorPrefix(address),
+                        VaultErrorHints.BALANCER_ADVICE)));
   }
 
   private <T> Result<T> exchange(URI address, VaultRequest request, Exchange http, Reader<T> reader)
@@ -273,9 +277,9 @@ public record RequestSender(
           failure instanceof VaultException known
               ? known
               : new ConnectionErrorMapper(
-                      settings(), address, request.operation(), transport.contactWith(address))
+                      settings(), address, request.operation(), transport.progressOf(address))
                   .explain(failure);
-      throw http.mayHaveArrived() ? explained : explained.withOutcome(Outcome.NOT_SENT);
+      throw http.mayHaveArrived() ? explained : explained.setOutcome(Outcome.NOT_SENT);
     }
   }
 
@@ -301,20 +305,20 @@ public record RequestSender(
     try {
       target = redirectTarget(redirect, visited);
     } catch (VaultException unusable) {
-      throw redirect.foreignRedirect();
+      throw redirect.nonVaultRedirectError();
     }
     if (visited.contains(target)) {
-      throw redirect.foreignRedirect();
+      throw redirect.nonVaultRedirectError();
     }
     return target;
   }
 
   private URI redirectTarget(OpenResponse response, List<URI> visited) throws VaultException {
-    String prefix = response.request().operation().at(response.address());
+    String messagePrefix = response.request().operation().errorPrefix(response.address());
     String leader = requireLeaderIn(response);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
-    List<URI> targets = checkLeader(prefix, response.address(), leader);
+    List<URI> targets = trustedLeaderAddresses(messagePrefix, response.address(), leader);
     URI target =
         targets.stream()
             .filter(one -> !visited.contains(one))
@@ -323,17 +327,17 @@ public record RequestSender(
     Set<URI> addresses = new LinkedHashSet<>(visited);
     if (target.equals(response.address())) {
       if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
-        throw VaultException.temporary(
+        throw VaultException.retryable(
                 "%sonly standbys respond, and they redirect back to this address. %s"
-                    .formatted(prefix, VaultErrorHints.BALANCER))
-            .withOutcome(Outcome.REFUSED);
+                    .formatted(messagePrefix, VaultErrorHints.BALANCER_ADVICE))
+            .setOutcome(Outcome.REFUSED);
       }
     } else if (addresses.contains(target)
         || (targets.size() == 1 && addresses.size() >= MAX_ADDRESSES)) {
-      throw VaultException.temporary(
+      throw VaultException.retryable(
               "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
-                  .formatted(prefix, addresses))
-          .withOutcome(Outcome.REFUSED);
+                  .formatted(messagePrefix, addresses))
+          .setOutcome(Outcome.REFUSED);
     }
     return target;
   }
@@ -346,7 +350,7 @@ public record RequestSender(
     // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
     // query, because a login page's URL can end with that path too, as a parameter.
     if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
-      throw redirect.foreignRedirect();
+      throw redirect.nonVaultRedirectError();
     }
     return leader;
   }
@@ -359,9 +363,10 @@ public record RequestSender(
    * to be active. A redirect therefore means that another node has become active, or that a load
    * balancer chose a standby.
    */
-  private List<URI> checkLeader(String prefix, URI node, String leader) throws VaultException {
+  private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
+      throws VaultException {
     try {
-      return trustedHosts.checkLeader(prefix, node, leader);
+      return trustedHosts.trustedLeaderAddresses(messagePrefix, node, leader);
     } catch (VaultException refused) {
       throw new VaultException.Redirected(refused.getMessage());
     }

@@ -68,7 +68,8 @@ public final class TlsSockets {
       URI address = ((Exchange) http.getAttribute(RequestExecutor.EXCHANGE)).address();
       TlsSocketStrategy strategy = name.contains("_") ? checkedByClient : checkedByJvm;
       try {
-        return ScopedValue.where(ClientKeys.ON_REQUEST, () -> onCertificateRequest.accept(address))
+        return ScopedValue.where(
+                ReportingKeyManager.ON_REQUEST, () -> onCertificateRequest.accept(address))
             .call(() -> strategy.upgrade(socket, name, port, attachment, http));
       } catch (SSLException | SocketException failure) {
         Throwable root = Failures.chain(failure).getLast();
@@ -90,7 +91,7 @@ public final class TlsSockets {
       TrustManager verifier =
           (cas.isEmpty() ? trustManagers((KeyStore) null) : trustManagers(cas))[0];
       context.init(
-          new KeyManager[] {new ClientKeys(keyManager(clientCertificate))},
+          new KeyManager[] {new ReportingKeyManager(keyManager(clientCertificate))},
           new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
           null);
       return context;

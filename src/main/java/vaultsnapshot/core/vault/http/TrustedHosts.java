@@ -28,12 +28,13 @@ public record TrustedHosts(VaultSettings settings) {
   /**
    * Checks that the leader's address that a node reports is valid and trusted.
    *
-   * @param prefix the text with which error messages begin
+   * @param messagePrefix the text with which error messages begin
    * @param node the node that reports the address
-   * @return the addresses that can lead to the leader, as in {@link #locate}
+   * @return the addresses that can lead to the leader, as in {@link #addressesFor}
    * @throws VaultException if the address is invalid or its host isn't trusted
    */
-  public List<URI> checkLeader(String prefix, URI node, String address) throws VaultException {
+  public List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String address)
+      throws VaultException {
     URI leader;
     try {
       leader = VaultAddressParser.parse(address);
@@ -42,18 +43,20 @@ public record TrustedHosts(VaultSettings settings) {
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
               .formatted(
-                  prefix, address.contains("@") ? "" : address + " ", unusable.getMessage()));
+                  messagePrefix,
+                  address.contains("@") ? "" : address + " ",
+                  unusable.getMessage()));
     }
     if (!leader.getScheme().equals(node.getScheme())) {
       throw new VaultException(
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
-              .formatted(prefix, leader, node.getScheme()));
+              .formatted(messagePrefix, leader, node.getScheme()));
     }
-    List<URI> located = locate(leader);
+    List<URI> located = addressesFor(leader);
     if (!contains(located.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
-              .formatted(prefix, leader, leader));
+              .formatted(messagePrefix, leader, leader));
     }
     return located;
   }
@@ -66,7 +69,7 @@ public record TrustedHosts(VaultSettings settings) {
    * many clusters don't set a path there. For such an address, the result is all configured
    * addresses that add a path to it.
    */
-  public List<URI> locate(URI reported) {
+  public List<URI> addressesFor(URI reported) {
     URI address = normalized(reported);
     List<URI> withPath =
         settings.addresses().stream()
@@ -87,10 +90,10 @@ public record TrustedHosts(VaultSettings settings) {
   /** Returns whether {@code target} may receive tokens and passwords. */
   public boolean contains(URI target) {
     URI address = normalized(target);
-    if (settings.proxy().exposes(address)) {
+    if (settings.proxy().sendsPlaintextOffHost(address)) {
       return false;
     }
-    if (!address.getRawPath().isEmpty() || !locate(target).contains(target)) {
+    if (!address.getRawPath().isEmpty() || !addressesFor(target).contains(target)) {
       return settings.addresses().contains(address);
     }
     if (target.getScheme().equals("http")) {

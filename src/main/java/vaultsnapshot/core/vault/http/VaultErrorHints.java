@@ -7,18 +7,18 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 /** Provides the advice that is appended to the error messages of failed Vault requests. */
 public final class VaultErrorHints {
   /** The advice for a load balancer that also routes requests to standbys. */
-  public static final String BALANCER =
+  public static final String BALANCER_ADVICE =
       "If VAULT_ADDR is a load balancer, configure it to route only to the active node: use /v1/sys/health without standbyok as the health check";
 
   /** The advice for a local port forward, such as kubectl's, that leads to a standby. */
-  public static final String TUNNEL =
+  public static final String TUNNEL_ADVICE =
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
   /** The response of Go's TLS listeners to a request without TLS. */
-  static final String PLAIN_REQUEST = "Client sent an HTTP request to an HTTPS server";
+  static final String PLAIN_HTTP_ERROR = "Client sent an HTTP request to an HTTPS server";
 
   /** OpenBao's error for a request to a sealed namespace, or to one below it. It names neither. */
-  public static final String SEALED_NAMESPACE = "namespace is sealed";
+  public static final String SEALED_NAMESPACE_ERROR = "namespace is sealed";
 
   private static final String BODY_LIMIT =
       "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
@@ -27,7 +27,7 @@ public final class VaultErrorHints {
    * The command that creates a periodic orphan token for the backup function. Such a token stays
    * valid for as long as backups renew it.
    */
-  public static final String CREATE_TOKEN =
+  public static final String CREATE_TOKEN_COMMAND =
       "vault token create -orphan -period=768h -policy=snapshot";
 
   private static final String UNKNOWN_TOKEN =
@@ -37,7 +37,7 @@ public final class VaultErrorHints {
    * The advice for an invalid token. OpenBao's error message doesn't say that the token is the
    * cause.
    */
-  public static final String INVALID_TOKEN =
+  public static final String INVALID_TOKEN_ADVICE =
       UNKNOWN_TOKEN
           + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
 
@@ -55,7 +55,7 @@ public final class VaultErrorHints {
 
   private static final List<Hint> BY_ERROR =
       List.of(
-          new Hint("invalid token", INVALID_TOKEN),
+          new Hint("invalid token", INVALID_TOKEN_ADVICE),
           new Hint(
               "unavailable in namespaces",
               "A proxy adds an X-Vault-Namespace header. Remove the header in the proxy's configuration, because snapshots exist only in the root namespace"),
@@ -65,7 +65,7 @@ public final class VaultErrorHints {
           new Hint(
               " exceeds allowed ",
               "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
-          new Hint(SEALED_NAMESPACE, "Unseal the request's namespace with its own keys"),
+          new Hint(SEALED_NAMESPACE_ERROR, "Unseal the request's namespace with its own keys"),
           new Hint("is sealed", "Unseal the node"),
           new Hint("i/o timeout", READ_TIMEOUT),
           new Hint("unexpected EOF", READ_TIMEOUT),
@@ -120,7 +120,7 @@ public final class VaultErrorHints {
       case 429 ->
           "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 500 -> "Check the node's log";
-      case 502, 504 -> ConnectionHelp.SEE_TABLE;
+      case 502, 504 -> ConnectionHelp.SEE_TROUBLESHOOTING;
       case 503 ->
           "The cluster has no leader, or this node can't reach the leader or is overloaded. Check sys/health of every node";
       default -> "";
@@ -129,7 +129,7 @@ public final class VaultErrorHints {
 
   /** Returns advice on an error that doesn't come from Vault's API. */
   static String ofGateway(VaultOperation operation, URI address, int status, String body) {
-    if (body.contains(PLAIN_REQUEST)) {
+    if (body.contains(PLAIN_HTTP_ERROR)) {
       return address.getScheme().equals("http")
           ? "Use https:// in VAULT_ADDR"
           : "The request left here with TLS, so a proxy forwards it without TLS. Configure that proxy to use https:// for Vault";
@@ -141,8 +141,8 @@ public final class VaultErrorHints {
       case 504, 524 ->
           operation.transfersSnapshot()
               ? "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly"
-              : ConnectionHelp.SEE_TABLE;
-      default -> ConnectionHelp.SEE_TABLE;
+              : ConnectionHelp.SEE_TROUBLESHOOTING;
+      default -> ConnectionHelp.SEE_TROUBLESHOOTING;
     };
   }
 
@@ -152,14 +152,14 @@ public final class VaultErrorHints {
    * secret.
    */
   static String forOrigin(String hint, VaultRequest.TokenOrigin origin) {
-    String cause = hint.equals(INVALID_TOKEN) ? UNKNOWN_TOKEN : hint;
+    String cause = hint.equals(INVALID_TOKEN_ADVICE) ? UNKNOWN_TOKEN : hint;
     return switch (origin) {
       case USER -> hint;
       case LOGIN -> cause;
       case SECRET ->
           cause
               + ". Vault also revokes a token when its parent expires. To replace the token, store a new one as 'token' in the Secrets Manager secret. You can create one with: "
-              + CREATE_TOKEN;
+              + CREATE_TOKEN_COMMAND;
     };
   }
 

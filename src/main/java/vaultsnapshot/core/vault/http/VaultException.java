@@ -12,7 +12,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public sealed class VaultException extends ExplainedException {
   private final Duration retryAfter;
   private Outcome outcome = Outcome.UNKNOWN;
-  private @Nullable String observation;
+  private @Nullable String messageWithoutAdvice;
   private int status;
 
   /** What is known about the effect of a failed request. */
@@ -42,16 +42,16 @@ public sealed class VaultException extends ExplainedException {
   }
 
   /** Returns a transient failure, for example because a node is busy or in an election. */
-  public static VaultException temporary(String message) {
-    return temporary(message, Duration.ZERO);
+  public static VaultException retryable(String message) {
+    return retryable(message, Duration.ZERO);
   }
 
-  static VaultException temporary(String message, Duration retryAfter) {
+  static VaultException retryable(String message, Duration retryAfter) {
     return new VaultException(message, true, retryAfter, null);
   }
 
   /** Returns a transient failure caused by a connection that failed or broke. */
-  public static VaultException broken(String message, Throwable cause) {
+  public static VaultException connectionFailed(String message, Throwable cause) {
     return new VaultException(message, true, Duration.ZERO, cause);
   }
 
@@ -61,7 +61,7 @@ public sealed class VaultException extends ExplainedException {
   }
 
   /** Records a proven outcome, and returns this exception. */
-  public VaultException withOutcome(Outcome proven) {
+  public VaultException setOutcome(Outcome proven) {
     outcome = proven;
     return this;
   }
@@ -90,8 +90,8 @@ public sealed class VaultException extends ExplainedException {
   }
 
   /** Records the part of the message that says what happened, and returns this exception. */
-  public VaultException withObservation(String text) {
-    observation = text;
+  public VaultException setMessageWithoutAdvice(String text) {
+    messageWithoutAdvice = text;
     return this;
   }
 
@@ -99,8 +99,8 @@ public sealed class VaultException extends ExplainedException {
    * Returns the message without its advice, for a caller that knows more about the cause. Returns
    * empty if the advice must be kept.
    */
-  public Optional<String> observation() {
-    return Optional.ofNullable(observation);
+  public Optional<String> messageWithoutAdvice() {
+    return Optional.ofNullable(messageWithoutAdvice);
   }
 
   /** No node reaches a leader, or a load balancer has no node. An election may still fix that. */
@@ -114,8 +114,8 @@ public sealed class VaultException extends ExplainedException {
   public static final class NoTarget extends VaultException {
     public NoTarget(VaultException failure) {
       super(failure.getMessage(), true, failure.retryAfter, failure.getCause());
-      withOutcome(failure.outcome);
-      failure.observation().ifPresent(this::withObservation);
+      setOutcome(failure.outcome);
+      failure.messageWithoutAdvice().ifPresent(this::setMessageWithoutAdvice);
     }
   }
 
@@ -123,7 +123,7 @@ public sealed class VaultException extends ExplainedException {
   public static final class Redirected extends VaultException {
     Redirected(String message) {
       super(message, true, Duration.ZERO, null);
-      withOutcome(Outcome.REFUSED);
+      setOutcome(Outcome.REFUSED);
     }
   }
 
@@ -148,7 +148,7 @@ public sealed class VaultException extends ExplainedException {
   public static final class CutOff extends VaultException {
     public CutOff(String message, VaultException cause) {
       super(message, cause);
-      withOutcome(Outcome.NOT_SENT);
+      setOutcome(Outcome.NOT_SENT);
     }
   }
 
@@ -156,7 +156,7 @@ public sealed class VaultException extends ExplainedException {
   public static final class AwaitsApproval extends VaultException {
     AwaitsApproval(String message) {
       super(message);
-      withOutcome(Outcome.REFUSED);
+      setOutcome(Outcome.REFUSED);
     }
   }
 

@@ -105,7 +105,7 @@ public enum VaultOperation {
    * Returns the prefix for an error message about this operation, such as "https://vault:8200
    * (login): ".
    */
-  public String at(URI address) {
+  public String errorPrefix(URI address) {
     return address + " (" + label + "): ";
   }
 
@@ -121,14 +121,14 @@ public enum VaultOperation {
    * @param answer a description of the response, such as "a web page"
    * @param leadsToVault whether Vault has responded at this address before
    */
-  VaultException notFromVault(URI address, String answer, boolean leadsToVault) {
+  VaultException notFromVaultError(URI address, String answer, boolean leadsToVault) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault%s. %s"
             .formatted(
-                at(address),
+                errorPrefix(address),
                 answer,
                 leadsToVault ? ", although earlier responses at this address did" : "",
-                ConnectionHelp.SEE_TABLE));
+                ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 
   /**
@@ -136,8 +136,9 @@ public enum VaultOperation {
    *
    * @param data the name of the missing content, such as "seal status"
    */
-  public VaultException missing(URI address, String data) {
+  public VaultException missingContentError(URI address, String data) {
     return new VaultException(
-        "%sthe response has no %s. %s".formatted(at(address), data, ConnectionHelp.SEE_TABLE));
+        "%sthe response has no %s. %s"
+            .formatted(errorPrefix(address), data, ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 }

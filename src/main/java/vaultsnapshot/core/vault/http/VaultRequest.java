@@ -61,7 +61,7 @@ public record VaultRequest(
    * Returns a copy of this request that also redacts the values in {@code more} from error
    * messages.
    */
-  VaultRequest hiding(List<Secret> more) {
+  VaultRequest redacting(List<Secret> more) {
     List<Secret> all = Stream.concat(secrets.stream(), more.stream()).toList();
     return new VaultRequest(operation, path, token, tokenOrigin, body, all);
   }

@@ -32,7 +32,7 @@ public record VaultResponse(
       Set.of(500, 502, 503, 504, 520, 521, 522, 523, 524, 530);
 
   /** The statuses with which a gateway asks for a login, or rejects an unknown path. */
-  private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
+  private static final Set<Integer> GATEWAY_REJECTION_STATUSES = Set.of(401, 403, 404, 405, 407);
 
   /**
    * Throws if a gateway responded instead of Vault. Without this check, a gateway's login page
@@ -43,11 +43,12 @@ public record VaultResponse(
    */
   VaultResponse requireFromVault(boolean leadsToVault) throws VaultException {
     boolean isPage = status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
-    boolean isRejection = REFUSALS.contains(status) && !hasErrors() && !isNotFound();
+    boolean isRejection =
+        GATEWAY_REJECTION_STATUSES.contains(status) && !hasErrorList() && !isNotFound();
     if ((isPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
       throw request
           .operation()
-          .notFromVault(
+          .notFromVaultError(
               address, (isPage ? "a web page" : "status " + status) + sentBy, leadsToVault)
           .withStatus(status);
     }
@@ -59,7 +60,7 @@ public record VaultResponse(
    * 200. Such a response shows that the address leads to Vault.
    */
   boolean looksLikeVault() {
-    return hasErrors() || (status == 200 && json().isPresent());
+    return hasErrorList() || (status == 200 && json().isPresent());
   }
 
   /**
@@ -68,11 +69,11 @@ public record VaultResponse(
    */
   public VaultResponse requireSuccess() throws VaultException {
     if (status != 200 && status != 204) {
-      throw failure();
+      throw toException();
     }
     if (isWrapped()) {
       throw new VaultException.AwaitsApproval(
-          request.operation().at(address)
+          request.operation().errorPrefix(address)
               + "the request awaits approval by a control group: the server returned a wrapping token instead of a result. Don't approve it, because it would then run without this command's checks. Use a token whose policies have no control group on this path.");
     }
     return this;
@@ -89,33 +90,34 @@ public record VaultResponse(
   }
 
   /** Returns an exception with Vault's message and a hint. */
-  public VaultException failure() {
-    if (isForeignError()) {
-      return failure(VaultErrorHints.ofGateway(request.operation(), address, status, body));
+  public VaultException toException() {
+    if (isNonVaultError()) {
+      return toException(VaultErrorHints.ofGateway(request.operation(), address, status, body));
     }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
     String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
-    return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
+    return toException(
+        status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
   }
 
   /** Returns whether this is an error, but neither one of Vault's nor a node's health status. */
-  private boolean isForeignError() {
+  private boolean isNonVaultError() {
     return status >= 400
-        && !hasErrors()
+        && !hasErrorList()
         && !isNotFound()
         && json().filter(json -> json.has("initialized")).isEmpty();
   }
 
-  public VaultException failure(String hint) {
+  public VaultException toException(String hint) {
     String answer =
-        "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
+        "%sreturned %s: %s".formatted(request.operation().errorPrefix(address), status, errors());
     String facts = status == 403 ? answer + ". " + DeniedRequest.describe(request) : answer;
     return exception(hint.isEmpty() ? facts : facts + ". " + hint)
         .withStatus(status)
-        .withObservation(answer)
-        .withOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
+        .setMessageWithoutAdvice(answer)
+        .setOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }
 
   /**
@@ -124,7 +126,7 @@ public record VaultResponse(
    * but can't write the response to the audit log.
    */
   private boolean isRefusal() {
-    return (hasErrors() || isNotFound()) && !(status == 500 && body.contains("internal error"));
+    return (hasErrorList() || isNotFound()) && !(status == 500 && body.contains("internal error"));
   }
 
   private VaultException exception(String message) {
@@ -138,7 +140,7 @@ public record VaultResponse(
       return new VaultException.RateLimited(message, retryAfter);
     }
     return TEMPORARY.contains(status) && !VaultErrorHints.isUnsupported(errors())
-        ? VaultException.temporary(message, retryAfter)
+        ? VaultException.retryable(message, retryAfter)
         : new VaultException(message);
   }
 
@@ -147,13 +149,13 @@ public record VaultResponse(
    *
    * @param data the name of the missing content, such as "seal status"
    */
-  public VaultException lacks(String data) {
-    return request.operation().missing(address, data);
+  public VaultException missingContentError(String data) {
+    return request.operation().missingContentError(address, data);
   }
 
   /** Returns the body if it is a JSON object. */
   public Optional<JsonObject> json() {
-    return Json.object(body);
+    return Json.parseObject(body);
   }
 
   /**
@@ -165,7 +167,7 @@ public record VaultResponse(
     requireSuccess();
     return json()
         .flatMap(json -> Json.object(json, "data"))
-        .orElseThrow(() -> lacks("readable JSON object 'data'"));
+        .orElseThrow(() -> missingContentError("readable JSON object 'data'"));
   }
 
   /**
@@ -173,7 +175,7 @@ public record VaultResponse(
    * 404 has a list of errors or, for a deleted version of a KV v2 secret, the version's metadata.
    */
   public boolean isNotFound() {
-    return status == 404 && (hasErrors() || json().filter(json -> json.has("data")).isPresent());
+    return status == 404 && (hasErrorList() || json().filter(json -> json.has("data")).isPresent());
   }
 
   /**
@@ -184,14 +186,14 @@ public record VaultResponse(
   boolean cannotServe() {
     return ((status == 503 && body.contains("Vault is sealed"))
             || (status == 500 && body.contains("node is not in HA cluster membership")))
-        && hasErrors();
+        && hasErrorList();
   }
 
   /**
    * Returns whether the body has Vault's {@code errors} list, which may be empty. That shows that
    * an error comes from Vault itself, not from a load balancer.
    */
-  public boolean hasErrors() {
+  public boolean hasErrorList() {
     // Some gateways send an "errors" field too, but with objects in it, whereas Vault's has
     // strings.
     return json()
@@ -211,11 +213,11 @@ public record VaultResponse(
             .map(error -> request.redact(inOneLine(request.redact(error))))
             .filter(error -> !error.isEmpty())
             .collect(Collectors.joining("; "));
-    if (errors.isEmpty() && body.contains(VaultErrorHints.PLAIN_REQUEST)) {
-      return "'" + VaultErrorHints.PLAIN_REQUEST + "'";
+    if (errors.isEmpty() && body.contains(VaultErrorHints.PLAIN_HTTP_ERROR)) {
+      return "'" + VaultErrorHints.PLAIN_HTTP_ERROR + "'";
     }
     if (errors.isEmpty()) {
-      return isForeignError()
+      return isNonVaultError()
           ? "an error that doesn't come from Vault" + sentBy
           : "no error message from Vault";
     }

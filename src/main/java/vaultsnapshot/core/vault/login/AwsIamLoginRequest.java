@@ -50,7 +50,7 @@ public final class AwsIamLoginRequest {
         "iam_http_request_method", "POST",
         "iam_request_url", base64(request.getUri().toString()),
         "iam_request_body", base64(REQUEST_BODY),
-        "iam_request_headers", base64(RecordJson.tree(request.headers()).toString()));
+        "iam_request_headers", base64(RecordJson.toObject(request.headers()).toString()));
   }
 
   /**
@@ -60,7 +60,7 @@ public final class AwsIamLoginRequest {
   static Secret[] secretsIn(JsonObject body) {
     String encoded = body.get("iam_request_headers").getAsString();
     String decoded = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
-    JsonObject headers = Json.object(decoded).orElseThrow();
+    JsonObject headers = Json.parseObject(decoded).orElseThrow();
     Stream<String> values =
         Stream.of("Authorization", "X-Amz-Security-Token")
             .flatMap(name -> Json.texts(headers, name).stream())

@@ -38,7 +38,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
    *
    * @throws VaultException if Vault refused the login
    */
-  public VaultToken token(URI address, Login login) throws VaultException, InterruptedException {
+  public VaultToken logIn(URI address, Login login) throws VaultException, InterruptedException {
     if (login instanceof Login.Token given) {
       requireUnwrapped(address, given.token());
       return VaultToken.given(given.token());
@@ -53,7 +53,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     if (response.status() != 200) {
       Optional<VaultException> ofSts =
           login instanceof Login.Aws aws
-              ? StsFailure.explain(response, checkRegion(aws))
+              ? StsFailure.explain(response, regionAdvice(aws))
               : Optional.empty();
       if (ofSts.isPresent()) {
         throw ofSts.get();
@@ -63,21 +63,23 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
               ? findCertificateProblem(response.address())
               : Optional.empty();
       if (ofCertificate.isPresent()) {
-        throw response.failure(ofCertificate.get());
+        throw response.toException(ofCertificate.get());
       }
       boolean refused = response.status() < 500 && response.status() != 429;
-      throw refused ? response.failure(advice(login, attempt, response)) : response.failure();
+      throw refused
+          ? response.toException(advice(login, attempt, response))
+          : response.toException();
     }
     JsonObject auth =
         response
             .json()
             .flatMap(json -> Json.object(json, "auth"))
-            .orElseThrow(() -> response.lacks("token"));
+            .orElseThrow(() -> response.missingContentError("token"));
     String token = Json.text(auth, "client_token").orElse("");
     if (token.isEmpty()) {
       throw new VaultException(
           "%sVault requires a second factor (MFA). Disable MFA for this role or user, or use another auth method"
-              .formatted(VaultOperation.LOGIN.at(response.address())));
+              .formatted(VaultOperation.LOGIN.errorPrefix(response.address())));
     }
     return new VaultToken(new Secret(token), kind(auth));
   }
@@ -87,7 +89,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         ? CertificateProblems.ofClient(sender.settings())
         : Optional.of(
             "The server didn't ask for a client certificate, so none was sent. "
-                + ConnectionHelp.SEE_TABLE);
+                + ConnectionHelp.SEE_TROUBLESHOOTING);
   }
 
   private static String advice(Login login, Attempt attempt, VaultResponse response) {
@@ -96,7 +98,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
           .formatted(String.join(", ", aws.blankCredentials()));
     }
     String check =
-        attempt.check()
+        attempt.whatToCheck()
             + ". If the auth method is mounted at a custom path, set 'mount' to that path in the Secrets Manager secret";
     boolean canBeLocked =
         login instanceof Login.AppRole
@@ -137,9 +139,10 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   /**
    * An auth method's login request.
    *
-   * @param check the advice on what to check if Vault refuses the login, worded to follow "Check "
+   * @param whatToCheck the advice on what to check if Vault refuses the login, worded to follow
+   *     "Check "
    */
-  private record Attempt(VaultRequest request, String check) {}
+  private record Attempt(VaultRequest request, String whatToCheck) {}
 
   private Attempt attempt(Login login) throws VaultException {
     return switch (login) {
@@ -172,12 +175,12 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         yield new Attempt(
             request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
             "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. Terraform may also have created this cluster's role in another cluster, if several instances of the module share one Vault provider. Give each instance its own provider (docs/setup/terraform.md). "
-                + checkRegion(aws));
+                + regionAdvice(aws));
       }
     };
   }
 
-  private static String checkRegion(Login.Aws aws) {
+  private static String regionAdvice(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
             "The function signs its login for the sts_region in the Secrets Manager secret, so Vault must use the same STS Region. To set it for all clients of the auth mount, run: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"

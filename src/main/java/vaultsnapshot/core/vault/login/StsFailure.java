@@ -36,9 +36,9 @@ final class StsFailure {
     Throwable cause = failure.getCause();
     return failure.outcome() == VaultException.Outcome.UNKNOWN
             && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
-        ? VaultException.broken(
+        ? VaultException.connectionFailed(
             "%s. %s. If Vault can reach STS, check whether one of its audit devices is blocked"
-                .formatted(failure.observation().orElse(failure.getMessage()), NO_ROUTE),
+                .formatted(failure.messageWithoutAdvice().orElse(failure.getMessage()), NO_ROUTE),
             failure)
         : failure;
   }
@@ -50,13 +50,13 @@ final class StsFailure {
    */
   static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
     if (response.status() == 504) {
-      return Optional.of(response.failure(NO_ROUTE));
+      return Optional.of(response.toException(NO_ROUTE));
     }
     String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
     // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
     if (errors.contains("error making request")) {
       return Optional.of(
-          temporary(
+          retryable(
               response,
               "Vault couldn't reach AWS STS to verify the login, or STS was unavailable. If this persists, allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md"));
     }
@@ -68,16 +68,16 @@ final class StsFailure {
     String code = Optional.ofNullable(relayed.group(2)).orElse("");
     if (status >= 500 || status == 429 || THROTTLED.contains(code)) {
       return Optional.of(
-          temporary(response, "AWS STS is throttling requests or is unavailable. Try again later"));
+          retryable(response, "AWS STS is throttling requests or is unavailable. Try again later"));
     }
     return Optional.of(
         switch (code) {
           case "ExpiredToken", "RequestExpired" ->
-              temporary(response, "The signed login expired before AWS STS received it. Try again");
+              retryable(response, "The signed login expired before AWS STS received it. Try again");
           case "SignatureDoesNotMatch", "InvalidClientTokenId" ->
-              response.failure("AWS STS rejected the function's signature. " + regionAdvice);
+              response.toException("AWS STS rejected the function's signature. " + regionAdvice);
           default ->
-              response.failure(
+              response.toException(
                   "AWS STS rejected the request by which Vault verifies the login. Check the auth mount's sts_endpoint, and any proxy or VPC endpoint between Vault and STS");
         });
   }
@@ -86,7 +86,7 @@ final class StsFailure {
    * Returns a failure that callers may retry. Unlike a password login, an {@code aws} login can be
    * repeated without locking anybody out.
    */
-  private static VaultException temporary(VaultResponse response, String hint) {
-    return VaultException.temporary(response.failure(hint).getMessage());
+  private static VaultException retryable(VaultResponse response, String hint) {
+    return VaultException.retryable(response.toException(hint).getMessage());
   }
 }

@@ -14,7 +14,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
 /**
  * What {@code auth/token/lookup-self} says about a token.
  *
- * @param uses the number of remaining uses; 0 is unlimited
+ * @param remainingUses the number of remaining uses; 0 is unlimited
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param periodic whether renewals can keep the token valid forever
@@ -26,7 +26,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param identityPolicies the policies that the token has through its entity and groups
  */
 public record TokenStatus(
-    long uses,
+    long remainingUses,
     Duration ttl,
     boolean periodic,
     Optional<String> renewingRole,
@@ -45,14 +45,14 @@ public record TokenStatus(
 
   private static final String ADVICE =
       "Store a periodic orphan token there instead. You can create one with: "
-          + VaultErrorHints.CREATE_TOKEN;
+          + VaultErrorHints.CREATE_TOKEN_COMMAND;
 
   public static TokenStatus read(JsonObject data) {
     return new TokenStatus(
         number(data, "num_uses"),
         Duration.ofSeconds(number(data, "ttl")),
         number(data, "period") > 0 && number(data, "explicit_max_ttl") == 0,
-        Json.line(data, "role")
+        Json.printableText(data, "role")
             .filter(role ->
                 !role.isEmpty()
                     && Json.flag(data, "renewable").orElse(false)
@@ -61,7 +61,7 @@ public record TokenStatus(
         Json.flag(data, "orphan").orElse(false),
         Instant.ofEpochSecond(number(data, "creation_time")),
         Json.text(data, "accessor"),
-        Json.line(data, "display_name"),
+        Json.printableText(data, "display_name"),
         Json.text(data, "namespace_path").orElse("").replaceFirst("/$", ""),
         Json.text(data, "path").orElse(""),
         Json.text(data, "entity_id").orElse(""),
@@ -88,8 +88,8 @@ public record TokenStatus(
   }
 
   /** Returns whether the token has a use limit ({@code num_uses}). */
-  public boolean isLimited() {
-    return uses != 0;
+  public boolean hasUseLimit() {
+    return remainingUses != 0;
   }
 
   /**
@@ -97,7 +97,7 @@ public record TokenStatus(
    * Returns empty if the token can stay valid indefinitely.
    */
   public Optional<String> problem() {
-    if (isLimited()) {
+    if (hasUseLimit()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + ADVICE);

@@ -247,8 +247,8 @@ final class ClusterDiscoveryTest {
     TestVaultClient client = client(leader.address());
     ActiveNode found = client.findActiveNode();
     leader.answer(LEADER, leaderStatus(true, "", 150), leaderStatus(false, "", 150));
-    assertThat(client.client().refreshRaftIndex(found).raftAppliedIndex()).isEqualTo(150);
-    assertThatThrownBy(() -> client.client().refreshRaftIndex(found))
+    assertThat(client.client().requireStillActive(found).raftAppliedIndex()).isEqualTo(150);
+    assertThatThrownBy(() -> client.client().requireStillActive(found))
         .is(TEMPORARY)
         .hasMessageContaining("no longer the leader");
   }

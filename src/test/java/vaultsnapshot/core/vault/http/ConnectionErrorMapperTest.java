@@ -17,17 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.core.errors.ConnectionHelp;
-import vaultsnapshot.core.vault.http.ConnectionErrorMapper.Contact;
+import vaultsnapshot.core.vault.http.ConnectionErrorMapper.ConnectionProgress;
 import vaultsnapshot.support.clients.TestVaultClient;
 
 final class ConnectionErrorMapperTest {
   @ParameterizedTest
   @EnumSource
-  void closedConnectionSuggestsAClientCertificateOnlyIfTheServerAskedForOne(Contact contact) {
+  void closedConnectionSuggestsAClientCertificateOnlyIfTheServerAskedForOne(
+      ConnectionProgress progress) {
     String message =
-        explain(VaultOperation.JOIN, new SocketException("Connection reset"), contact).getMessage();
+        explain(VaultOperation.JOIN, new SocketException("Connection reset"), progress)
+            .getMessage();
 
-    assertThat(message.contains("client_cert")).isEqualTo(contact == Contact.ASKED_FOR_CERTIFICATE);
+    assertThat(message.contains("client_cert"))
+        .isEqualTo(progress == ConnectionProgress.ASKED_FOR_CERTIFICATE);
   }
 
   @Test
@@ -35,23 +38,26 @@ final class ConnectionErrorMapperTest {
     IOException failure =
         new SSLHandshakeException(
             "Could not derive key", new NoSuchAlgorithmException("Unsupported algorithm: Generic"));
-    assertThat(explain(VaultOperation.HEALTH, failure, Contact.NONE))
+    assertThat(explain(VaultOperation.HEALTH, failure, ConnectionProgress.NONE))
         .hasMessageContaining("Unsupported algorithm: Generic")
         .hasMessageNotContaining("certificate");
   }
 
   @Test
   void timeoutNamesAuditDevicesOnlyIfTheAddressHasResponded() {
-    assertThat(explain(VaultOperation.LOGIN, new SocketTimeoutException(), Contact.RESPONDED))
+    assertThat(
+            explain(
+                VaultOperation.LOGIN, new SocketTimeoutException(), ConnectionProgress.RESPONDED))
         .hasMessageContaining("audit devices");
-    assertThat(explain(VaultOperation.LOGIN, new SocketTimeoutException(), Contact.NONE))
-        .hasMessageEndingWith("no response within 20 s. " + ConnectionHelp.SEE_TABLE);
+    assertThat(explain(VaultOperation.LOGIN, new SocketTimeoutException(), ConnectionProgress.NONE))
+        .hasMessageEndingWith("no response within 20 s. " + ConnectionHelp.SEE_TROUBLESHOOTING);
   }
 
   private static VaultException explain(
-      VaultOperation operation, IOException failure, Contact contact) {
+      VaultOperation operation, IOException failure, ConnectionProgress progress) {
     URI address = URI.create("https://vault:8200");
-    return new ConnectionErrorMapper(TestVaultClient.settings(address), address, operation, contact)
+    return new ConnectionErrorMapper(
+            TestVaultClient.settings(address), address, operation, progress)
         .explain(failure);
   }
 
@@ -64,7 +70,8 @@ final class ConnectionErrorMapperTest {
 
     for (IOException failure : failures) {
       StringWriter trace = new StringWriter();
-      explain(VaultOperation.HEALTH, failure, Contact.NONE).printStackTrace(new PrintWriter(trace));
+      explain(VaultOperation.HEALTH, failure, ConnectionProgress.NONE)
+          .printStackTrace(new PrintWriter(trace));
 
       assertThat(trace.toString())
           .contains("the response isn't valid HTTP")

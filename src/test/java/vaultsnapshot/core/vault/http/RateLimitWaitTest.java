@@ -20,9 +20,9 @@ final class RateLimitWaitTest {
 
   @Test
   void noRequestWaitsAfterOneHasWaitedInVain() {
-    assertThat(wait.repeats(NODE, now, deadline)).isTrue();
-    assertThat(wait.repeats(NODE, now.minus(Duration.ofDays(1)), deadline)).isFalse();
-    assertThat(wait.repeats(NODE, now, deadline)).isFalse();
+    assertThat(wait.shouldRetry(NODE, now, deadline)).isTrue();
+    assertThat(wait.shouldRetry(NODE, now.minus(Duration.ofDays(1)), deadline)).isFalse();
+    assertThat(wait.shouldRetry(NODE, now, deadline)).isFalse();
   }
 
   @Test
@@ -42,12 +42,12 @@ final class RateLimitWaitTest {
 
   private VaultClient connect(FakeVault server) {
     return new VaultClient(TestVaultClient.settings(server.address()), now.plusSeconds(60))
-        .with(wait);
+        .withRateLimitWait(wait);
   }
 
   @Test
   void waitEndsBeforeTheDeadlineSoThatTheErrorNamesTheQuota() {
-    assertThat(wait.repeats(NODE, now, now.plusSeconds(1))).isFalse();
-    assertThat(RateLimitWait.none().repeats(NODE, now, deadline)).isFalse();
+    assertThat(wait.shouldRetry(NODE, now, now.plusSeconds(1))).isFalse();
+    assertThat(RateLimitWait.none().shouldRetry(NODE, now, deadline)).isFalse();
   }
 }

@@ -52,7 +52,7 @@ final class VaultErrorHintsTest {
                 Duration.ZERO,
                 ", sent by cloudflare",
                 "<html>")
-            .failure();
+            .toException();
 
     assertThat(failure.canRetry()).isTrue();
     assertThat(failure)
@@ -66,7 +66,7 @@ final class VaultErrorHintsTest {
     VaultResponse response =
         new VaultResponse(
             VaultRequest.of(VaultOperation.JOIN), address, 400, Duration.ZERO, "", body);
-    assertThat(response.failure())
+    assertThat(response.toException())
         .hasMessageEndingWith("an HTTPS server'. Use https:// in VAULT_ADDR");
   }
 }

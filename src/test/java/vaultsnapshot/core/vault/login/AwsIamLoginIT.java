@@ -196,7 +196,8 @@ final class AwsIamLoginIT {
       configure("http://127.0.0.1:" + silent.getLocalPort(), "us-east-1", "");
       ActiveNode node = vault.findActiveNode();
 
-      assertThatThrownBy(() -> vault.until(Instant.now().plusSeconds(1)).login(node, newLogin))
+      assertThatThrownBy(
+              () -> vault.withDeadline(Instant.now().plusSeconds(1)).login(node, newLogin))
           .is(Explained.TEMPORARY)
           .hasMessageContaining("timed out. Vault probably can't reach AWS STS")
           .hasMessageContaining("audit devices")
@@ -213,8 +214,8 @@ final class AwsIamLoginIT {
             aws -> AwsIamLoginRequest.body(aws, credentials, Instant.now()),
             deadline())) {
       VaultSession session = vault.login(vault.findActiveNode(), login);
-      List<String> capabilities = session.capabilities("sys/storage/raft/snapshot");
-      assertThat(session.end()).isInstanceOf(RevocationResult.Revoked.class);
+      List<String> capabilities = session.readCapabilities("sys/storage/raft/snapshot");
+      assertThat(session.end()).isInstanceOf(SessionEndResult.Revoked.class);
       return capabilities;
     }
   }

@@ -48,7 +48,7 @@ final class BlockedAuditDeviceIT {
               new Login.Token(new Secret(cluster.keys().rootToken())))) {
         ActiveNode node = vault.findActiveNode();
         assertThatThrownBy(
-                () -> vault.client().until(Instant.now().plusSeconds(2)).login(node, login))
+                () -> vault.client().withDeadline(Instant.now().plusSeconds(2)).login(node, login))
             .is(Explained.TEMPORARY)
             .hasMessageContainingAll("no response", "audit devices");
       }

@@ -25,7 +25,7 @@ record Invocation(
 
   /** Fails with an error document from the runtime client. */
   void failWith(String errorDocument) {
-    JsonObject error = Json.object(errorDocument).orElseGet(JsonObject::new);
+    JsonObject error = Json.parseObject(errorDocument).orElseGet(JsonObject::new);
     result.complete(
         new InvocationResult.Failure(
             Json.text(error, "errorType").orElse(""),

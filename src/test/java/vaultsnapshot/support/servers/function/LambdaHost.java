@@ -86,7 +86,8 @@ public final class LambdaHost implements AutoCloseable {
     try (exchange) {
       String[] path = exchange.getRequestURI().getPath().substring(ROOT.length()).split("/", 2);
       JsonObject request =
-          Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8))
+          Json.parseObject(
+                  new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8))
               .orElseThrow();
       String answer = "";
       if (exchange.getRequestMethod().equals("DELETE")) {

@@ -71,7 +71,7 @@ public final class SamCli {
       throws IOException, InterruptedException {
     String output = run(commands, folder);
     return output.lines().toList().reversed().stream()
-        .flatMap(line -> Json.object(line).stream())
+        .flatMap(line -> Json.parseObject(line).stream())
         .findFirst()
         .orElseThrow(() -> new TestServerException("The function didn't answer: " + output));
   }

@@ -246,7 +246,7 @@ public final class BaoApi {
   private BaoAnswer send(String method, String path, HttpRequest.BodyPublisher body) {
     HttpResponse<String> response = send(method, path, body, HttpResponse.BodyHandlers.ofString());
     return new BaoAnswer(
-        response.statusCode(), Json.object(response.body()).orElseGet(JsonObject::new));
+        response.statusCode(), Json.parseObject(response.body()).orElseGet(JsonObject::new));
   }
 
   private <T> HttpResponse<T> send(

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.cli.terminal.Folding;
-import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -32,23 +32,26 @@ public final class AccessTexts {
    * @param listsAll whether to list every secret ID instead of only the first few
    */
   public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
-    return describe(path, access, listsAll, Placement.COMPLETE);
+    return describe(path, access, listsAll, OutputMode.COMPLETE);
   }
 
   public static List<String> describe(
-      FullPath path, AccessChange access, boolean listsAll, Placement placement) {
+      FullPath path, AccessChange access, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
-    access.attachments().map(attachments -> describe(attachments, placement)).ifPresent(lines::add);
+    access
+        .attachments()
+        .map(attachments -> describe(attachments, outputMode))
+        .ifPresent(lines::add);
     List<String> secretIds =
         access.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
-    lines.addAll(listsAll ? secretIds : new Folding(MAX_SECRET_IDS).first(secretIds));
+    lines.addAll(listsAll ? secretIds : new ListLimit(MAX_SECRET_IDS).shorten(secretIds));
     return lines;
   }
 
-  private static String describe(AccessChange.Attachments attachments, Placement placement) {
+  private static String describe(AccessChange.Attachments attachments, OutputMode outputMode) {
     String known =
         attachments.counts().entrySet().stream()
-            .map(kind -> Amounts.count(kind.getValue(), Printable.line(kind.getKey())))
+            .map(kind -> Amounts.count(kind.getValue(), Printable.escapeLine(kind.getKey())))
             .collect(Collectors.joining(", "));
     if (attachments.gap().isEmpty()) {
       return "currently attached to "
@@ -56,7 +59,7 @@ public final class AccessTexts {
     }
     String partial =
         known.isEmpty() ? "attachments unknown" : "currently attached to at least " + known;
-    boolean explains = placement.prints(TextKind.EXPLANATION);
+    boolean explains = outputMode.prints(TextKind.EXPLANATION);
     return switch (attachments.gap().get()) {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
@@ -73,7 +76,7 @@ public final class AccessTexts {
         .formatted(
             secretId.role().equals(row.text()) ? "" : " of " + SafeText.word(secretId.role()),
             SafeText.word(secretId.accessor()),
-            Printable.line(secretId.createdAt()),
+            Printable.escapeLine(secretId.createdAt()),
             secretId.metadata().isEmpty()
                 ? ""
                 : ", metadata " + SafeText.word(secretId.metadata()));
@@ -94,7 +97,7 @@ public final class AccessTexts {
     }
     String role =
         Set.copyOf(roles).size() == 1
-            ? new FullPath(roles.getFirst()).typedIn(namespace)
+            ? new FullPath(roles.getFirst()).relativeTo(namespace)
             : "ROLE_PATH";
     return Optional.of(
         "%s became valid again. To destroy an unwanted secret ID, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** The wording for caveats about a mount, or about a whole plan or result. */
@@ -25,12 +25,12 @@ public final class NoticeTexts {
   private static final String REMOVED_ROLES =
       "Roles that you removed after the snapshot return with their auth method.";
 
-  /** What the values of {@link Notice#ISSUED_SINCE} count. */
+  /** What the values of {@link PlanNotice#ISSUED_SINCE} count. */
   private static final List<String> ISSUED = List.of("secret ID", "token");
 
   private NoticeTexts() {}
 
-  static String of(Notice code, NoteText note) {
+  static String of(PlanNotice code, NoteRenderer renderer) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
           WIDER_PERIOD
@@ -39,11 +39,12 @@ public final class NoticeTexts {
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
           "Warning: This revert changes access, but keeps what the earlier run created: %s. Users can gain access that they never had. After it succeeds, see docs/recover/revert.md#finish-by-hand"
-              .formatted(firstPaths(note));
+              .formatted(firstPaths(renderer));
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(
-                  Printable.line(note.note().text(0)), Printable.line(note.note().lastText()));
+                  Printable.escapeLine(renderer.note().text(0)),
+                  Printable.escapeLine(renderer.note().lastText()));
 
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
@@ -51,81 +52,89 @@ public final class NoticeTexts {
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(
-                  note.paths(),
-                  note.suggest()
-                      .undo(
-                          note.note().paths(), own -> own.between(note.note().text(0), own.to())));
+                  renderer.quotedPaths(),
+                  renderer
+                      .suggestions()
+                      .undoAdvice(
+                          renderer.note().paths(),
+                          running -> running.between(renderer.note().text(0), running.to())));
       case OUTDATED_ITEMS ->
           "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
-              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
+              .formatted(firstPaths(renderer), recoverFromSkippedPlan(renderer));
       case ITEMS_LEFT_BEHIND ->
           "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
-              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
+              .formatted(firstPaths(renderer), recoverFromSkippedPlan(renderer));
       case OVERWRITE_ASSUMED -> OVERWRITES;
       case VERSION_CHOSEN_BY_DATE ->
           "Version %s is from Vault's history. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
-              .formatted(note.value(0));
+              .formatted(renderer.value(0));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, which needs brief downtime and an administrator's token, "
-              + note.suggest().adding(Flag.EXACT);
+              + renderer.suggestions().addOptionAdvice(Flag.EXACT);
       case ENABLES_ENGINE ->
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
-              .formatted(note.paths(), "\n  " + note.unquoted());
+              .formatted(renderer.quotedPaths(), "\n  " + renderer.unquotedValues());
       case FOLLOWS_MOVED_MOUNT ->
           "The mount has moved to %s since the snapshot. This plan uses that path, so clients that still read the old path won't get these items."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case DIFFERENT_ENGINE ->
-          note.suggest().isOtherCluster()
+          renderer.suggestions().isOtherCluster()
               ? "This plan writes the items to this cluster's own engine at %s."
-                  .formatted(note.paths())
+                  .formatted(renderer.quotedPaths())
               : "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
-                  .formatted(note.paths());
+                  .formatted(renderer.quotedPaths());
       case KV_EXPIRY_CHANGED ->
           "Warning: %s differs from the snapshot: its delete_version_after makes recovered secrets expire. If that is a mistake, revert the config, and then recover the secrets again. To revert it, %s"
-              .formatted(note.paths(), note.recoverOthers(Flag.OVERWRITE));
+              .formatted(renderer.quotedPaths(), renderer.recoverReferencedAdvice(Flag.OVERWRITE));
       case WAS_KV_V1 ->
           "%s was KV v1, but is KV v2 now, which has different API paths. Vault can't downgrade a mount. If your clients need v1, recover a copy, and swap the mounts with 'vault secrets move'. The copy lacks later writes. To create it, %s"
               .formatted(
-                  note.otherPath(), note.suggest().copyMount(note.other(), note.note().lastPath()));
-      case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
+                  renderer.quotedReferencedPath(),
+                  renderer
+                      .suggestions()
+                      .recoverMountElsewhereAdvice(
+                          renderer.referencedPath(), renderer.note().lastPath()));
+      case WITHOUT_KV_HISTORY ->
+          recoveredWithout("older versions and soft-deleted secrets", renderer);
       case WITHOUT_PKI_HISTORY ->
           recoveredWithout(
               "its CRL, issued certificates, issuer IDs, and ACME and tidy settings. Without the CRL, revoked certificates become valid again",
-              note);
+              renderer);
       case WITHOUT_WRAPPING_KEY ->
-          recoveredWithout("its wrapping key for key imports (BYOK)", note);
+          recoveredWithout("its wrapping key for key imports (BYOK)", renderer);
       case WHOLE_MOUNTS ->
-          !note.note().values().isEmpty()
+          !renderer.note().values().isEmpty()
               ? REMOVED_ROLES
               : WHOLE_MOUNTS
                   + "\nEach gets exactly the contents that it had in the snapshot, so revoke those users, secret IDs and certificates again. Its tokens aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
       case ADDED_SINCE, ISSUED_SINCE ->
-          kept(note.suggest(), List.of(note.note()), Placement.COMPLETE).orElse("");
+          summarizeKeptItems(renderer.suggestions(), List.of(renderer.note()), OutputMode.COMPLETE)
+              .orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
-              + firstPaths(note);
+              + firstPaths(renderer);
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
-              .formatted(note.count(0, "unexpired token"));
+              .formatted(renderer.count(0, "unexpired token"));
       case ALREADY_MOUNTED ->
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case POLICIES_MISSING ->
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case RESTRICTIONS_MISSING ->
           "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
-              .formatted(firstPaths(note));
+              .formatted(firstPaths(renderer));
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case ACCESS_CHANGES_BLOCKED ->
           "A failed write has blocked other access changes, so the unwanted access may still be in effect. Fix the error and run the command again. Skipping the failed change is risky, because the remaining changes could then grant unintended access. To skip it anyway, plan again with:"
-              + excluding(note);
+              + excludeFailedAdvice(renderer);
       case LOST_WRITES ->
           "Warning: Vault may have accepted writes during the recovery, and the recovery would have overwritten them. Check any paths listed above, and repeat the writes that are missing.";
       case CLUSTER_NEEDS_ATTENTION ->
@@ -140,41 +149,42 @@ public final class NoticeTexts {
   public static Optional<String> brief(Note notice) {
     return Optional.ofNullable(
         switch (notice.code()) {
-          case Notice.WIDER_THAN_REQUESTED -> WIDER_PERIOD;
-          case Notice.TOKENS_REVOKED ->
+          case PlanNotice.WIDER_THAN_REQUESTED -> WIDER_PERIOD;
+          case PlanNotice.TOKENS_REVOKED ->
               "%s disappeared. 'undo' can't revive tokens."
                   .formatted(Amounts.count(notice.number(0), "unexpired token"));
-          case Notice.NEW_IDS ->
+          case PlanNotice.NEW_IDS ->
               "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
-          case Notice.WHOLE_MOUNTS -> !notice.values().isEmpty() ? REMOVED_ROLES : WHOLE_MOUNTS;
-          case Notice.DATABASE_PASSWORDS ->
+          case PlanNotice.WHOLE_MOUNTS -> !notice.values().isEmpty() ? REMOVED_ROLES : WHOLE_MOUNTS;
+          case PlanNotice.DATABASE_PASSWORDS ->
               "Databases get the snapshot's root passwords, and static roles are rotated.";
           default -> null;
         });
   }
 
   /** Returns the kind of text that a notice's {@link #brief} version omits. */
-  public static TextKind kindOfRest(Note notice) {
-    return notice.is(Notice.WIDER_THAN_REQUESTED) || notice.is(Notice.WHOLE_MOUNTS)
+  public static TextKind kindOfOmittedText(Note notice) {
+    return notice.is(PlanNotice.WIDER_THAN_REQUESTED) || notice.is(PlanNotice.WHOLE_MOUNTS)
         ? TextKind.EXPLANATION
         : TextKind.CONSEQUENCE;
   }
 
-  /** Returns whether {@link #kept} covers a notice. */
-  public static boolean isAboutKept(Note notice) {
-    return notice.is(Notice.ADDED_SINCE) || notice.is(Notice.ISSUED_SINCE);
+  /** Returns whether {@link #summarizeKeptItems} covers a notice. */
+  public static boolean isAboutKeptItems(Note notice) {
+    return notice.is(PlanNotice.ADDED_SINCE) || notice.is(PlanNotice.ISSUED_SINCE);
   }
 
   /** Combines a result's notices about the items, secret IDs and tokens that an undo has kept. */
-  public static Optional<String> kept(
-      Suggestions suggest, List<Note> notices, Placement placement) {
+  public static Optional<String> summarizeKeptItems(
+      Suggestions suggestions, List<Note> notices, OutputMode outputMode) {
     List<String> counts = new ArrayList<>();
     List<String> toRevoke = new ArrayList<>();
-    Optional<Note> added = notices.stream().filter(note -> note.is(Notice.ADDED_SINCE)).findFirst();
+    Optional<Note> added =
+        notices.stream().filter(note -> note.is(PlanNotice.ADDED_SINCE)).findFirst();
     added.ifPresent(note -> counts.add(Amounts.count(note.paths().size(), "newer item")));
     for (Note note : notices) {
       for (int i = 0; i < ISSUED.size(); i++) {
-        if (note.is(Notice.ISSUED_SINCE) && note.number(i) > 0) {
+        if (note.is(PlanNotice.ISSUED_SINCE) && note.number(i) > 0) {
           counts.add(Amounts.count(note.number(i), "newer " + ISSUED.get(i)));
           toRevoke.add(ISSUED.get(i) + "s");
         }
@@ -184,7 +194,7 @@ public final class NoticeTexts {
       return Optional.empty();
     }
     String kept = "Kept %s.".formatted(String.join(", ", counts).replaceFirst("(.*), ", "$1 and "));
-    if (!placement.prints(TextKind.EXPLANATION)) {
+    if (!outputMode.prints(TextKind.EXPLANATION)) {
       return Optional.of(kept);
     }
 
@@ -193,7 +203,7 @@ public final class NoticeTexts {
       steps.add("revoke those " + String.join(" and ", toRevoke));
     }
     if (added.isPresent()) {
-      steps.add(reviewItems(suggest));
+      steps.add(reviewItems(suggestions));
     }
     return Optional.of(
         "%s After an attack, %s%s"
@@ -201,39 +211,43 @@ public final class NoticeTexts {
   }
 
   /** Returns the advice that a compact result leaves to the details of an undo's plan. */
-  public static String afterAttack(Suggestions suggest) {
+  public static String afterAttack(Suggestions suggestions) {
     return "'undo' keeps newer items, secret IDs and tokens. After an attack, revoke those secret IDs and tokens, and "
-        + reviewItems(suggest);
+        + reviewItems(suggestions);
   }
 
-  private static String reviewItems(Suggestions suggest) {
+  private static String reviewItems(Suggestions suggestions) {
     return "review the items:"
-        + suggest.commands().diff(suggest.snapshot(), Optional.empty(), List.of());
+        + suggestions.commands().diff(suggestions.snapshot(), Optional.empty(), List.of());
   }
 
-  private static String firstPaths(NoteText note) {
-    return Problems.firstOf(note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
+  private static String firstPaths(NoteRenderer renderer) {
+    return InputProblems.joinFirstTen(
+        renderer.note().paths().stream().map(renderer.suggestions()::path).toList(), ", ");
   }
 
-  private static String recoverFromSkippedPlan(NoteText note) {
-    return note.suggest().recoverFrom(note.note().text(0), note.note().paths());
+  private static String recoverFromSkippedPlan(NoteRenderer renderer) {
+    return renderer
+        .suggestions()
+        .recoverFromAdvice(renderer.note().text(0), renderer.note().paths());
   }
 
-  private static String recoveredWithout(String lost, NoteText note) {
-    String loss = "%s will be recovered without %s.".formatted(note.paths(), lost);
-    return note.suggest().isCopy()
-            || note.suggest().isOtherCluster()
-            || note.note().isInOtherNamespace()
+  private static String recoveredWithout(String lost, NoteRenderer renderer) {
+    String loss = "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lost);
+    return renderer.suggestions().hasOtherTarget()
+            || renderer.suggestions().isOtherCluster()
+            || renderer.note().isInOtherNamespace()
         ? loss
         : loss
             + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that. If it has newer data that you want to keep, apply this plan. Otherwise, cancel it, and "
-            + note.recoverOthers(Flag.WHOLE);
+            + renderer.recoverReferencedAdvice(Flag.WHOLE);
   }
 
-  private static String excluding(NoteText note) {
-    List<FullPath> failed = note.note().paths();
-    return note.suggest()
-        .command(own -> own.excluding(failed))
-        .orElse("\n  " + note.suggest().each("--exclude", failed));
+  private static String excludeFailedAdvice(NoteRenderer renderer) {
+    List<FullPath> failed = renderer.note().paths();
+    return renderer
+        .suggestions()
+        .command(running -> running.excluding(failed))
+        .orElse("\n  " + renderer.suggestions().repeatOption("--exclude", failed));
   }
 }

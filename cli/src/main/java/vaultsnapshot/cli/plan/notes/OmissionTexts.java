@@ -1,29 +1,30 @@
 package vaultsnapshot.cli.plan.notes;
 
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 
 /** The wording for what a plan leaves out by design. */
 final class OmissionTexts {
   private OmissionTexts() {}
 
-  static String of(Omission code, NoteText note) {
+  static String of(IntendedOmission code, NoteRenderer renderer) {
     return switch (code) {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          note.suggest().isCopy()
+          renderer.suggestions().hasOtherTarget()
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
-                  + note.suggest().snapshotOption();
+                  + renderer.suggestions().snapshotOption();
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case UNSUPPORTED_FIELDS ->
-          "recovered without %s, which this server's API can't set".formatted(note.values());
+          "recovered without %s, which this server's API can't set"
+              .formatted(renderer.quotedValues());
       case UNSUPPORTED_RESTRICTION ->
           "may allow more access than before, because this server doesn't support %s"
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case UNREADABLE_TUNING ->
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
       case UNREADABLE_LIMITS ->
@@ -32,30 +33,30 @@ final class OmissionTexts {
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->
           "refers to %s by ID or accessor; check that this reference still works, because your token can't read that path"
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case ID_OF_COPY ->
           "was deleted and recreated, so its ID has changed. To recover the original ID, "
-              + note.recover(Flag.EXACT, Flag.OVERWRITE);
+              + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ID_IN_OTHER_CLUSTER ->
           "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
       case ALIAS_IDS ->
           "its alias IDs will differ from the snapshot's. To recover the original IDs, "
-              + note.recover(Flag.EXACT, Flag.OVERWRITE);
+              + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case MFA_SECRETS ->
           "its MFA secrets aren't compared or recovered. Reverting them takes --exact --overwrite --old-credentials "
-              + note.suggest().snapshotOption();
+              + renderer.suggestions().snapshotOption();
       case CYCLIC_SUBGROUPS ->
           "doesn't regain these subgroups, because that would create a membership cycle: %s. To add them back, remove the newer membership that puts this group inside them, directly or through other groups, and recover this group again with --overwrite %s"
-              .formatted(note.paths(), note.suggest().snapshotOption());
+              .formatted(renderer.quotedPaths(), renderer.suggestions().snapshotOption());
       case ISSUER_ID ->
           "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case ISSUER_REPLACED ->
           "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case ISSUER_NOT_RECOVERED ->
           "its CA no longer exists, so certificate requests will fail or use the current default CA. To recover %s too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
     };
   }
 }

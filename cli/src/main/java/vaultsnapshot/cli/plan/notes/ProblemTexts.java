@@ -7,11 +7,11 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
-import vaultsnapshot.recovery.plan.NoteValues.StillHeld;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
-import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
+import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
 final class ProblemTexts {
@@ -23,47 +23,50 @@ final class ProblemTexts {
 
   private ProblemTexts() {}
 
-  static String of(Problem code, NoteText note) {
+  static String of(ItemProblem code, NoteRenderer renderer) {
     return switch (code) {
-      case ERROR -> note.note().text(0);
-      case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
+      case ERROR -> renderer.note().text(0);
+      case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(renderer.quotedItemPath());
       case PATH_SYNTAX ->
-          TypedPaths.hasWildcard(note.item().text())
+          PathCorrections.hasWildcard(renderer.item().text())
               ? "Wildcards aren't supported. Type each path as 'vault-snapshot diff' prints it, or a parent path with a final slash."
               : "Type the path as 'vault-snapshot diff' prints it."
-                  + (note.item().isFolder()
+                  + (renderer.item().isPrefix()
                       ? ""
                       : " End it with a slash to select everything below it.");
       case SIMILAR_PATHS ->
           "The snapshot has: %s%s%s"
               .formatted(
-                  note.paths(),
-                  note.note().number(0) == 0 ? "" : ", and " + note.values() + " more",
-                  note.note().paths().stream()
-                          .anyMatch(path -> differsOnlyInNormalization(path, note.item()))
+                  renderer.quotedPaths(),
+                  renderer.note().number(0) == 0
+                      ? ""
+                      : ", and " + renderer.quotedValues() + " more",
+                  renderer.note().paths().stream()
+                          .anyMatch(path -> differsOnlyInNormalization(path, renderer.item()))
                       ? ". The accents in the path that you entered are encoded differently, so copy the path from this message."
                       : "");
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
               .formatted(
-                  note.note().paths().stream()
-                      .map(note.suggest()::path)
+                  renderer.note().paths().stream()
+                      .map(renderer.suggestions()::path)
                       .collect(Collectors.joining(" or ")));
       case PART_OF_ITEM ->
           "%s can only be recovered as part of %s. Use that path."
-              .formatted(note.ownPath(), note.paths());
-      case EMPTY_IN_SNAPSHOT -> "%s is empty in this snapshot.".formatted(note.ownPath());
+              .formatted(renderer.quotedItemPath(), renderer.quotedPaths());
+      case EMPTY_IN_SNAPSHOT ->
+          "%s is empty in this snapshot.".formatted(renderer.quotedItemPath());
       case TOKENS_NEED_RESTORE ->
           "Tokens and their cubbyholes can't be recovered individually. Let their clients log in again, or 'restore' the whole cluster.";
       case ONLY_DELETED_SECRETS ->
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
-              .formatted(note.ownPath(), note.count(0, "secret"));
+              .formatted(renderer.quotedItemPath(), renderer.count(0, "secret"));
       case IS_NAMESPACE ->
-          note.note().paths().isEmpty()
+          renderer.note().paths().isEmpty()
               ? "This is a namespace. Specify the mounts or items in it."
               : "This namespace doesn't exist, or your token can't use it. "
                   + DELETED_NAMESPACE
-                  + note.recoverOthers();
+                  + renderer.recoverReferencedAdvice();
       case NAMESPACE_UNAVAILABLE ->
           "This path's namespace doesn't exist, or your token can't use it. "
               + DELETED_NAMESPACE
@@ -74,49 +77,54 @@ final class ProblemTexts {
           "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case SSH_CA_IS_ISSUER ->
           "OpenBao stores this CA as an issuer, so 'recover' can't select it by this path. To revert the change to the CA, "
-              + note.suggest().pickIncident(note.other());
+              + renderer.suggestions().interactiveUndoAdvice(renderer.referencedPath());
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
-              + note.recover(Flag.OVERWRITE);
-      case VERSION_STILL_HELD -> kvCommands(note);
+              + renderer.recoverAdvice(Flag.OVERWRITE);
+      case VERSION_STILL_HELD -> kvCommands(renderer);
       case FIELDS_NOT_IN_SNAPSHOT ->
-          "In this snapshot, %s lacks %s.".formatted(note.ownPath(), note.values());
+          "In this snapshot, %s lacks %s."
+              .formatted(renderer.quotedItemPath(), renderer.quotedValues());
       case FIELDS_NOT_IN_VERSION ->
           "That version lacks %s. Check the spelling, or choose another version."
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case NO_CURRENT_VALUE ->
           "The current value is deleted or unreadable, so its other fields can't be kept. Undelete it first, or omit --field to recover the whole secret.";
       case LIVE_VERSION_DELETED ->
           "Version %s is deleted. To use it, undelete it first:%s"
               .formatted(
-                  note.value(0),
-                  note.vault("kv undelete -versions=" + note.value(0), note.ownPath()));
+                  renderer.value(0),
+                  renderer.vaultCommand(
+                      "kv undelete -versions=" + renderer.value(0), renderer.quotedItemPath()));
       case LIVE_VERSION_MISSING ->
-          note.note().paths().contains(note.item())
+          renderer.note().paths().contains(renderer.item())
               ? "Vault has no secret at this path. Check the path. If the secret was deleted, omit --live-version to recover it from a snapshot."
               : "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
-                  .formatted(note.value(0), note.vault("kv metadata get", note.ownPath()));
+                  .formatted(
+                      renderer.value(0),
+                      renderer.vaultCommand("kv metadata get", renderer.quotedItemPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case MOUNT_REPLACED ->
-          note.suggest().isOtherCluster()
+          renderer.suggestions().isOtherCluster()
               ? "This item can only be recovered in the cluster that took the snapshot. Check VAULT_ADDR."
               : "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
-                  + note.recoverOthers(Flag.WHOLE);
+                  + renderer.recoverReferencedAdvice(Flag.WHOLE);
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
           "This mount is now at %s. It can't move back, because another mount has taken its original path. Move that other mount elsewhere, then retry. Its clients must then use its new path."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case DISPLACES_LOGINS ->
           "Warning: If you move or disable the current auth method, the credentials of its roles and users may stop working at this path: "
-              + note.firstPaths();
+              + renderer.abbreviatedPaths();
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
-              .formatted(note.value(0), note.value(1));
+              .formatted(renderer.value(0), renderer.value(1));
       case PLUGIN_MISSING ->
-          "This mount needs the plugin %s. Register the plugin first.".formatted(note.values());
+          "This mount needs the plugin %s. Register the plugin first."
+              .formatted(renderer.quotedValues());
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
@@ -127,87 +135,90 @@ final class ProblemTexts {
           1. Create a quota with the same name, the mount's current path, and a temporary high rate.
           2. To recover the original rate and settings, %s\
           """
-              .formatted(note.paths(), note.recover(Flag.OVERWRITE));
+              .formatted(renderer.quotedPaths(), renderer.recoverAdvice(Flag.OVERWRITE));
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
           "Vault's API can't unset %s. To revert the change in Vault's storage instead, which needs downtime, %s"
               .formatted(
-                  note.values(),
-                  note.isUndo()
-                      ? note.suggest().adding(Flag.EXACT)
-                      : note.recover(Flag.EXACT, Flag.OVERWRITE));
-      case DIFFERENT_KEY -> keyConflict(note);
+                  renderer.quotedValues(),
+                  renderer.isUndo()
+                      ? renderer.suggestions().addOptionAdvice(Flag.EXACT)
+                      : renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE));
+      case DIFFERENT_KEY -> keyConflict(renderer);
       case KEY_TRIMMED ->
           "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, %s"
-              .formatted(note.values(), note.copy("-untrimmed"));
+              .formatted(renderer.quotedValues(), renderer.copyKeyAdvice("-untrimmed"));
       case ACCOUNT_KEPT ->
           "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, %s"
-              .formatted(note.values(), note.suggest().oldCredentials(note.peers()));
+              .formatted(
+                  renderer.quotedValues(),
+                  renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage()));
       case ROLE_ID_TAKEN ->
           "This role's original role_id now belongs to another role. Give that role a new role_id, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
           "One of this LDAP library's service accounts is now managed by %s. Remove the account there and retry, or skip this library with --exclude."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case NAME_IN_USE ->
           "This item's original name is taken. Rename the item that has the name now, then retry. If both items were renamed by mistake, recover both in one command instead.";
       case ISSUER_NAME_IN_USE ->
           "A different CA in the cluster now has this name. Rename that CA with this command, then retry:"
-              + note.vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
+              + renderer.vaultCommand("patch", renderer.quotedItemPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
           "The cluster no longer has the CA that this item uses. To recover %s too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
           "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case IDENTITY_RECREATED ->
           "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one"
-              + note.renameIdentity()
+              + renderer.renameIdentityAdvice()
               + "\nThen "
-              + note.suggest().again()
+              + renderer.suggestions().retryAdvice()
               + "\nTo replace the new one with the original, "
-              + note.recover(Flag.EXACT, Flag.OVERWRITE);
+              + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
-      case ALIAS_IN_USE -> aliasConflict(note);
+      case ALIAS_IN_USE -> aliasConflict(renderer);
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case BREAKS_REFERENCE ->
           "This item won't work if you recover it alone, because it refers to %s by an ID that no longer exists. %s"
-              .formatted(note.paths(), withOldId(note, "both in one command"));
+              .formatted(renderer.quotedPaths(), withOldId(renderer, "both in one command"));
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. %s"
-              .formatted(note.paths(), withOldId(note, "the referenced item"));
+              .formatted(renderer.quotedPaths(), withOldId(renderer, "the referenced item"));
       case DEPENDENCY_MISSING ->
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
-              .formatted(note.paths(), note.includingOthers());
+              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case ID_IN_USE ->
           "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
               .formatted(
-                  note.paths(),
-                  isGroup(note.item())
-                          && note.note().paths().stream().anyMatch(ProblemTexts::isGroup)
+                  renderer.quotedPaths(),
+                  isGroup(renderer.item())
+                          && renderer.note().paths().stream().anyMatch(ProblemTexts::isGroup)
                       ? " A subgroup that leaves this group also loses this group's deny rules, which can open access."
                       : "");
       case TOKEN_LOSES_ENTITY ->
-          "This run would delete or disable your own token's entity, %s.".formatted(note.values());
+          "This run would delete or disable your own token's entity, %s."
+              .formatted(renderer.quotedValues());
       case TOKEN_LOSES_MOUNT ->
-          "Moving or replacing %s would revoke your own token.".formatted(note.paths());
+          "Moving or replacing %s would revoke your own token.".formatted(renderer.quotedPaths());
       case TOKEN_ENTITY_CHANGES ->
-          "This run would change your own token's entity, %s.".formatted(note.values());
+          "This run would change your own token's entity, %s.".formatted(renderer.quotedValues());
       case TOKEN_POLICY_CHANGES ->
-          "This run would change your own token's policy %s.".formatted(note.values());
+          "This run would change your own token's policy %s.".formatted(renderer.quotedValues());
       case TOKEN_LOSES_POLICY ->
           "Your own token would lose the policy %s, which it has through a group."
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case TOKEN_GAINS_DENIAL ->
           "Your own token would gain the policy %s, which could deny requests that this run needs."
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case TOKEN_LOCKED_OUT ->
           "Reverting %s would leave your own token with no policy but 'default', and other changes can only be written after it."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case TOKEN_PARENT_UNKNOWN ->
           "Moving this auth method revokes its tokens and their children, and your token may be one of them. Log in through another auth method, or use an orphan token. An administrator with 'sudo' on auth/token/create can create one:\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case NEEDS_OTHER_TOKEN ->
@@ -216,7 +227,7 @@ final class ProblemTexts {
           "This item still differs from the snapshot after the write. Run the command again.";
       case BLOCKED ->
           "Blocked, because this change is only safe after the change to %s, which failed."
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case UNTOUCHED -> "This run didn't change the item.";
       case PARTLY_WRITTEN -> "The item is partly written.";
       case STATE_UNKNOWN -> "The item's state is unknown: it may have been written.";
@@ -225,17 +236,17 @@ final class ProblemTexts {
           "Another version was written meanwhile. Check the current value before you replace it, because it may be newer work.";
       case DELETE_AND_RETRY ->
           "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
-              + note.vault("delete", note.paths())
-              + note.suggest().command(SuggestedCommand::again).orElse("");
+              + renderer.vaultCommand("delete", renderer.quotedPaths())
+              + renderer.suggestions().command(SuggestedCommand::withFlags).orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
-              + note.vault(
+              + renderer.vaultCommand(
                   "write",
-                  note.paths()
+                  renderer.quotedPaths()
                       + " versions="
-                      + SafeText.word(String.join(",", note.note().values())));
+                      + SafeText.word(String.join(",", renderer.note().values())));
       case RETRY_WITH_OVERWRITE ->
-          "If a second run skips this path, " + note.recover(Flag.OVERWRITE);
+          "If a second run skips this path, " + renderer.recoverAdvice(Flag.OVERWRITE);
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "also needs to be recovered now, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
@@ -243,72 +254,77 @@ final class ProblemTexts {
     };
   }
 
-  private static String keyConflict(NoteText note) {
-    if (note.suggest().isCopy()) {
+  private static String keyConflict(NoteRenderer renderer) {
+    if (renderer.suggestions().hasOtherTarget()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
-    if (note.note().values().contains(Problem.IN_OTHER_MOUNT)) {
+    if (renderer.note().values().contains(ItemProblem.IN_OTHER_MOUNT)) {
       return "The snapshot's key conflicts with the current key of the same name, in a mount that isn't the original. To get the old key under a new name, "
-          + note.copy("-recovered");
+          + renderer.copyKeyAdvice("-recovered");
     }
     return "The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. To get the old key under a new name, %s\nOr put the old key back under this name. %s. To do that, %s"
         .formatted(
-            note.copy("-recovered"),
-            note.isUndo()
+            renderer.copyKeyAdvice("-recovered"),
+            renderer.isUndo()
                 ? "The current key is renamed and kept"
                 : "This permanently deletes the current key",
-            note.suggest().oldCredentials(note.peers()));
+            renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage()));
   }
 
-  private static String aliasConflict(NoteText note) {
+  private static String aliasConflict(NoteRenderer renderer) {
     return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s%s"
         .formatted(
-            note.otherPath(),
-            note.lastPath(),
-            note.suggest().commands().deleteAlias(note.other()),
+            renderer.quotedReferencedPath(),
+            renderer.lastPath(),
+            renderer.suggestions().commands().deleteAlias(renderer.referencedPath()),
             ALIAS_WARNING);
   }
 
-  private static String withOldId(NoteText note, String what) {
-    if (note.isUndo()) {
+  private static String withOldId(NoteRenderer renderer, String what) {
+    if (renderer.isUndo()) {
       return "Recover %s, with the original ID.".formatted(what);
     }
-    IdOwner.Kind kind = note.note().constant(0, IdOwner.Kind.class);
+    IdOwner.Kind kind = renderer.note().constant(0, IdOwner.Kind.class);
     if (kind == IdOwner.Kind.ROLE) {
       // Describe the options instead of suggesting a command. They depend on whether the role still
       // exists, which the plan doesn't know.
       return "Recover %s, with %s. If the role exists with another role ID, that also takes --overwrite --old-credentials."
-          .formatted(what, note.suggest().snapshotOption());
+          .formatted(what, renderer.suggestions().snapshotOption());
     }
-    Flag keepsId = kind == IdOwner.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
+    Flag idPreservingFlag = kind == IdOwner.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
     String advice = "To recover %s, with the original ID, ".formatted(what);
-    if (note.note().is(Problem.DEAD_REFERENCE)) {
+    if (renderer.note().is(ItemProblem.DEAD_REFERENCE)) {
       return advice
-          + (keepsId == Flag.WHOLE
-              ? note.recoverOthers(keepsId)
-              : note.recoverOthers(keepsId, Flag.OVERWRITE));
+          + (idPreservingFlag == Flag.WHOLE
+              ? renderer.recoverReferencedAdvice(idPreservingFlag)
+              : renderer.recoverReferencedAdvice(idPreservingFlag, Flag.OVERWRITE));
     }
     return advice
-        + note.suggest()
-            .recover(
-                own ->
-                    own.recoverItems(note.peers(), keepsId, Flag.OVERWRITE)
-                        .flatMap(items -> items.including(note.note().paths())),
-                keepsId,
+        + renderer
+            .suggestions()
+            .recoverAdvice(
+                running ->
+                    running
+                        .recoverItems(
+                            renderer.itemsSharingMessage(), idPreservingFlag, Flag.OVERWRITE)
+                        .flatMap(items -> items.including(renderer.note().paths())),
+                idPreservingFlag,
                 Flag.OVERWRITE);
   }
 
-  private static String kvCommands(NoteText note) {
-    StillHeld held = StillHeld.of(note.note());
-    String version = SafeText.word(held.version());
+  private static String kvCommands(NoteRenderer renderer) {
+    RetainedVersionValues retained = RetainedVersionValues.of(renderer.note());
+    String version = SafeText.word(retained.version());
     return "You may not need the snapshot: Vault still has version %s of this secret, which was written before the snapshot was taken. To get that version back, run the following, then check that the value is the one you want:%s%s"
         .formatted(
             version,
-            held.needsUndelete()
-                ? note.vault("kv undelete -versions=" + version, note.ownPath())
+            retained.needsUndelete()
+                ? renderer.vaultCommand(
+                    "kv undelete -versions=" + version, renderer.quotedItemPath())
                 : "",
-            held.needsRollback()
-                ? note.vault("kv rollback -version=" + version, note.ownPath())
+            retained.needsRollback()
+                ? renderer.vaultCommand(
+                    "kv rollback -version=" + version, renderer.quotedItemPath())
                 : "");
   }
 

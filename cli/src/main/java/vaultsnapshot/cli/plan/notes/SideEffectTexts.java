@@ -9,56 +9,61 @@ import vaultsnapshot.recovery.snapshot.IdentityPath;
 final class SideEffectTexts {
   private SideEffectTexts() {}
 
-  static String of(SideEffect code, NoteText note) {
+  static String of(SideEffect code, NoteRenderer renderer) {
     return switch (code) {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION ->
-          (note.note().isUncertain()
+          (renderer.note().isUncertain()
                   ? "supersedes version %s"
                   : "current version %s stays in its history")
-              .formatted(note.value(0));
-      case REVERTS_WRITES -> revertedWrites(note);
+              .formatted(renderer.value(0));
+      case REVERTS_WRITES -> revertedWrites(renderer);
       case ONLY_FIELDS ->
-          "recovers only %s, and keeps all other fields and the metadata".formatted(note.values());
+          "recovers only %s, and keeps all other fields and the metadata"
+              .formatted(renderer.quotedValues());
       case HAS_LATER_VERSIONS ->
           "was written %s since the recovered version, so a later one may have newer values"
-              .formatted(note.count(0, "time"));
+              .formatted(renderer.count(0, "time"));
       case FROM_LIVE_VERSION ->
-          "uses version %s (written %s)".formatted(note.value(0), note.value(1));
+          "uses version %s (written %s)".formatted(renderer.value(0), renderer.value(1));
       case MAY_ROUND_NUMBERS ->
-          "Vault's API rounds large numbers, so this write may round those in " + note.values();
+          "Vault's API rounds large numbers, so this write may round those in "
+              + renderer.quotedValues();
       case DESTROYS_VERSIONS ->
           "lowers max_versions, so writing a value permanently deletes the oldest versions";
       case EVICTS_VERSIONS ->
-          "max_versions is reached, so Vault permanently deletes version " + note.values();
-      case UNDELETES -> "undeletes version " + note.values();
+          "max_versions is reached, so Vault permanently deletes version "
+              + renderer.quotedValues();
+      case UNDELETES -> "undeletes version " + renderer.quotedValues();
       case DELETED_AFTER ->
-          "delete_version_after will delete the recovered version in " + note.values();
+          "delete_version_after will delete the recovered version in " + renderer.quotedValues();
       case REPLACES_EXPIRING_VERSION ->
           "writes a new version, because the current one is scheduled for deletion";
-      case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
+      case RENUMBERED -> "version %s becomes version 1".formatted(renderer.quotedValues());
       case METADATA_ONLY ->
           "only its metadata is recovered, because the secret has no version in the snapshot";
       case HAS_NO_VERSION -> "only the value is written, because its metadata already exists";
       case FROM_DESTROYED_VERSION ->
           "brings back the value of version %s, which someone has destroyed"
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case GAINS_ALIAS_MEMBERS ->
-          "this external group gets its alias back, so these entities join it: " + note.values();
+          "this external group gets its alias back, so these entities join it: "
+              + renderer.quotedValues();
       case REGAINS_ALIAS_MEMBERS ->
           "this external group gets its alias back, so these members from the snapshot rejoin it: "
-              + note.values();
+              + renderer.quotedValues();
       case LOSES_ALIAS_MEMBERS ->
           "this external group loses its current alias, so these entities leave it: "
-              + note.values();
+              + renderer.quotedValues();
       case UNDELETES_VERSIONS ->
-          "cancels the deletion that delete_version_after set for version " + note.values();
+          "cancels the deletion that delete_version_after set for version "
+              + renderer.quotedValues();
       case SHARED_PATH ->
-          IdentityPath.byName(note.item().text()).isPresent()
+          IdentityPath.byName(renderer.item().text()).isPresent()
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";
-      case EXPIRES_AT -> "expires at " + note.values();
+      case EXPIRES_AT -> "expires at " + renderer.quotedValues();
       case UNAUTHENTICATED -> "this workflow can be run without a token";
       case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
       case REPLACES_DEFAULTS -> "replaces Vault's defaults with the snapshot's settings";
@@ -66,18 +71,19 @@ final class SideEffectTexts {
           "unrecognized storage entry; if it is a single-use credential that has been used, recovering it makes it valid again";
       case WITH_SECRET_IDS ->
           "with %s, which will work again even if destroyed or used up after the snapshot"
-              .formatted(note.count(0, "secret ID"));
+              .formatted(renderer.count(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
       case REPLACES_CREDENTIALS ->
-          "reverts its %s; the current credentials may stop working".formatted(note.unquoted());
-      case REFILLS_CREDENTIALS -> "recovers its erased " + note.unquoted();
-      case INVALIDATES_SECRET_IDS -> "invalidates " + note.count(0, "current secret ID");
+          "reverts its %s; the current credentials may stop working"
+              .formatted(renderer.unquotedValues());
+      case REFILLS_CREDENTIALS -> "recovers its erased " + renderer.unquotedValues();
+      case INVALIDATES_SECRET_IDS -> "invalidates " + renderer.count(0, "current secret ID");
       case DESTROYS_KEY ->
           "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
       case OVERDUE_KEY -> "the recovered key is overdue, so Vault will rotate it within a minute";
       case RENAMES_KEY ->
           "renames the current key to %s; use that name for anything it encrypted or signed"
-              .formatted(note.paths());
+              .formatted(renderer.quotedPaths());
       case ADDS_KEY_VERSIONS -> "adds the key versions that only the snapshot has";
       case IMPORTS_KEY -> "imports the key, unless Vault already has it";
       case SETS_DEFAULT_ISSUER -> "makes the snapshot's default issuer the default again";
@@ -86,34 +92,36 @@ final class SideEffectTexts {
       case RECREATED_DISABLED -> "recreated as a disabled entity, as it was in the snapshot";
       case TAKES_ALIAS ->
           "reassigns its alias to it, from the duplicate entity that Vault created at login: "
-              + note.values();
+              + renderer.quotedValues();
       case DELETES_LOGIN_ENTITY ->
           "deletes %s, a duplicate entity that Vault auto-created at login; tokens issued to the duplicate stop working"
-              .formatted(note.values());
+              .formatted(renderer.quotedValues());
       case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
       case DELETES_GROUP ->
           "deletes the current group with this name, whose members lose that group's policies";
-      case LOSES_POLICIES -> "loses policies: " + note.values();
+      case LOSES_POLICIES -> "loses policies: " + renderer.quotedValues();
 
-      case JOINS_GROUPS -> "rejoins groups: " + note.values();
-      case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
+      case JOINS_GROUPS -> "rejoins groups: " + renderer.quotedValues();
+      case REGAINS_SUBGROUPS -> "regains subgroups: " + renderer.quotedValues();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
       case MATCHED_BY_NAME ->
           "recovers the group membership for %s; it was matched by name only, so check that it is the same user or group as in the source cluster"
-              .formatted(note.paths());
-      case WHOLE_MOUNT -> "entire %s mount".formatted(note.values());
-      case WITH_ITEMS -> "includes " + note.values();
-      case WITHOUT_ITEMS -> "without %s that you didn't select".formatted(note.count(0, "item"));
+              .formatted(renderer.quotedPaths());
+      case WHOLE_MOUNT -> "entire %s mount".formatted(renderer.quotedValues());
+      case WITH_ITEMS -> "includes " + renderer.quotedValues();
+      case WITHOUT_ITEMS ->
+          "without %s that you didn't select".formatted(renderer.count(0, "item"));
       case REPLACES_EMPTY_MOUNT ->
-          "replaces the current, empty %s mount and its settings".formatted(note.values());
-      case MOVES_MOUNT_ASIDE -> "the current mount moves to " + note.paths();
+          "replaces the current, empty %s mount and its settings"
+              .formatted(renderer.quotedValues());
+      case MOVES_MOUNT_ASIDE -> "the current mount moves to " + renderer.quotedPaths();
       case MOVES_ITEMS_ASIDE ->
-          "clients no longer find these current items here: " + note.firstValues();
-      case MOVES_MOUNT -> "moves back from " + note.paths();
+          "clients no longer find these current items here: " + renderer.abbreviatedValues();
+      case MOVES_MOUNT -> "moves back from " + renderer.quotedPaths();
       case REVOKES_LEASES ->
           "revokes its leases and tokens"
-              + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
-      case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
+              + (renderer.quotedValues().isEmpty() ? "" : " (" + renderer.quotedValues() + ")");
+      case IN_MOVED_MOUNT -> "its mount is now at " + renderer.quotedPaths();
       case REATTACHES_QUOTA ->
           "this quota currently doesn't limit the mount that it was created for; afterwards it will";
       case ROTATES_PASSWORD -> "rotates its password";
@@ -123,12 +131,12 @@ final class SideEffectTexts {
     };
   }
 
-  private static String revertedWrites(NoteText note) {
-    List<String> times = note.note().values().stream().skip(1).toList();
+  private static String revertedWrites(NoteRenderer renderer) {
+    List<String> times = renderer.note().values().stream().skip(1).toList();
     return "was written %s since the recovered version (%s%s), and all of those writes are reverted"
         .formatted(
-            note.count(0, "time"),
-            times.size() < note.note().number(0) ? "most recently " : "",
+            renderer.count(0, "time"),
+            times.size() < renderer.note().number(0) ? "most recently " : "",
             SafeText.words(times));
   }
 }

@@ -96,7 +96,7 @@ public final class PolicyDiff {
   }
 
   private static List<String> linesOf(List<PolicyFormatter.Rule> rules) {
-    return rules.stream().map(rule -> Printable.line(rule.line())).toList();
+    return rules.stream().map(rule -> Printable.escapeLine(rule.line())).toList();
   }
 
   /**
@@ -120,7 +120,7 @@ public final class PolicyDiff {
   }
 
   private static void add(List<String> all, String marker, List<String> lines) {
-    lines.forEach(line -> all.add(marker + Printable.line(line.replace("\t", "  "))));
+    lines.forEach(line -> all.add(marker + Printable.escapeLine(line.replace("\t", "  "))));
   }
 
   /**

@@ -21,7 +21,7 @@ public final class JsonFile {
       Path temporary =
           Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".plan-", ".tmp");
       try {
-        Files.writeString(temporary, PlanJson.print(document));
+        Files.writeString(temporary, PlanJson.format(document));
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(temporary);

@@ -76,23 +76,23 @@ public record PlanFile(
   public static PlanFile read(Path file, String subject) throws InvalidInputException {
     JsonObject json = parse(file, subject);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
-    if (version.isPresent() && version.get() > PlanJson.FORMAT_WITH_CHOICE) {
-      throw invalid(
+    if (version.isPresent() && version.get() > PlanJson.FORMAT_WITH_SECRET_CHOICE) {
+      throw invalidFileError(
           subject,
           "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
     }
     if (version.isEmpty() || !json.has("changes")) {
-      throw invalid(
+      throw invalidFileError(
           subject,
           "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"
               .formatted(file));
     }
-    return convert(subject, () -> of(json));
+    return parseOrRefuse(subject, () -> of(json));
   }
 
   private static PlanFile of(JsonObject json) {
     Header header = RecordJson.read(json, Header.class);
-    if (header.snapshots().isEmpty() != isOfLiveVersion(header, json)) {
+    if (header.snapshots().isEmpty() != isLiveVersionPlan(header, json)) {
       throw new JsonParseException("the snapshots don't fit the request");
     }
 
@@ -118,7 +118,7 @@ public record PlanFile(
                 header.source(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.paths().sorted().toList(),
-                /* canPick= */ false,
+                /* canSuggestInteractiveUndo= */ false,
                 /* isOtherCluster= */ false));
     Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
     PlanFile file =
@@ -139,7 +139,7 @@ public record PlanFile(
    * Returns whether the file is for {@code recover --live-version}. A run's record has no request,
    * so there it shows in the lack of a snapshot.
    */
-  private static boolean isOfLiveVersion(Header header, JsonObject json) {
+  private static boolean isLiveVersionPlan(Header header, JsonObject json) {
     return header.command() == PlanReport.Operation.RECOVER
         && Json.object(json, "request")
             .map(request -> Json.object(request, "liveVersion").isPresent())
@@ -149,21 +149,21 @@ public record PlanFile(
   private static SuggestedCommand commandOf(Header header, JsonObject request) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
-    Set<FullPath> withheld =
+    Set<FullPath> leftOut =
         header.excluded().stream()
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    Json.texts(request, "exclude").forEach(typed -> withheld.remove(new FullPath(typed)));
+    Json.texts(request, "exclude").forEach(typed -> leftOut.remove(new FullPath(typed)));
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              RecordJson.read(request, RecoverArguments.class), header.source(), withheld);
+              RecordJson.read(request, RecoverArguments.class), header.source(), leftOut);
       case UNDO ->
           SuggestedUndo.of(
               RecordJson.read(request, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
-              Exclusions.of(Set.of(), withheld));
+              Exclusions.of(Set.of(), leftOut));
     };
   }
 
@@ -173,13 +173,13 @@ public record PlanFile(
    */
   public <T extends Record> Optional<T> request(Class<T> type, String subject)
       throws InvalidInputException {
-    return convert(
+    return parseOrRefuse(
         subject, () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
   }
 
   public List<Line> render(Layout layout, Instant now) {
-    List<Line> lines = new ArrayList<>(author(layout, now));
-    lines.addAll(new PlanRenderer(report, layout, now).details());
+    List<Line> lines = new ArrayList<>(savedByLines(layout, now));
+    lines.addAll(new PlanRenderer(report, layout, now).withAllDetails());
     lines.addAll(outcome(layout, true));
     return lines;
   }
@@ -190,7 +190,7 @@ public record PlanFile(
    */
   public List<Line> overview(List<Line> first, Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(first);
-    lines.addAll(author(layout, now));
+    lines.addAll(savedByLines(layout, now));
     List<Line> outcome = outcome(layout, false);
     int rows = layout.window().rows() - Line.height(lines, layout) - Line.height(outcome, layout);
     Layout rest = new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
@@ -199,7 +199,7 @@ public record PlanFile(
     return lines;
   }
 
-  private List<Line> author(Layout layout, Instant now) {
+  private List<Line> savedByLines(Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>();
     time.ifPresent(at ->
         lines.addAll(
@@ -224,7 +224,7 @@ public record PlanFile(
       lines.add(
           new Line(
               "Result: "
-                  + RecordJson.label(end.status())
+                  + RecordJson.jsonName(end.status())
                   + (wasKilled ? ". Any part of the plan may have been written." : ""),
               Layout.Colour.BOLD));
       lines.addAll(renderer.summary());
@@ -238,44 +238,44 @@ public record PlanFile(
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (IOException unreadable) {
-      throw invalid(subject, "%s doesn't exist or can't be read".formatted(file));
+      throw invalidFileError(subject, "%s doesn't exist or can't be read".formatted(file));
     }
     if (bytes.length > MAX_BYTES) {
-      throw invalid(
+      throw invalidFileError(
           subject,
           "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
               .formatted(file, MAX_BYTES >> 20));
     }
     String text = TextDecoder.decode(bytes);
     if (!TextDecoder.isValid(bytes)) {
-      throw invalid(
+      throw invalidFileError(
           subject,
           "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
               .formatted(file));
     }
-    return Json.object(text)
+    return Json.parseObject(text)
         .orElseThrow(() ->
-            invalid(
+            invalidFileError(
                 subject,
                 "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
                     .formatted(file)));
   }
 
-  static <T> T convert(String subject, Supplier<T> reader) throws InvalidInputException {
+  static <T> T parseOrRefuse(String subject, Supplier<T> reader) throws InvalidInputException {
     try {
       return reader.get();
     } catch (Note.InvalidArgument wrong) {
-      throw invalid(subject, wrong.getMessage() + ". Create a new plan with --out");
+      throw invalidFileError(subject, wrong.getMessage() + ". Create a new plan with --out");
     } catch (JsonParseException
         | DateTimeException
         | ArithmeticException
         | UnsupportedOperationException wrong) {
-      throw invalid(
+      throw invalidFileError(
           subject, "a field in the file is missing or invalid. Create a new plan with --out");
     }
   }
 
-  static InvalidInputException invalid(String subject, String problem) {
+  static InvalidInputException invalidFileError(String subject, String problem) {
     return new InvalidInputException(subject, problem + ". Nothing was changed.");
   }
 

@@ -13,8 +13,8 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -36,12 +36,12 @@ public final class PlanReader {
       Stream.of(Note.Code.class.getPermittedSubclasses())
           .flatMap(type -> Stream.of(type.getEnumConstants()))
           .map(Note.Code.class::cast)
-          .collect(Collectors.toMap(PlanJson::label, code -> code));
+          .collect(Collectors.toMap(PlanJson::jsonName, code -> code));
 
   private record Document(
       List<Change> changes,
       List<Skipped> skipped,
-      List<Noted> notices,
+      List<NoteJson> notices,
       Optional<Integer> unchanged) {}
 
   private record Change(
@@ -52,7 +52,7 @@ public final class PlanReader {
       boolean pause,
       List<JsonObject> fields,
       Optional<List<JsonObject>> comparedWithCurrent,
-      List<Noted> notes,
+      List<NoteJson> notes,
       List<Instant> writtenOutside,
       List<Instant> writtenAt,
       Optional<AccessChange.Attachments> attachments,
@@ -76,13 +76,13 @@ public final class PlanReader {
     }
   }
 
-  private record Noted(String code, List<String> paths, List<String> values) {}
+  private record NoteJson(String code, List<String> paths, List<String> values) {}
 
   private record Result(
       RunResult.Status status,
       List<String> written,
       List<Skipped> remaining,
-      List<Noted> notices) {}
+      List<NoteJson> notices) {}
 
   private PlanReader() {}
 
@@ -113,10 +113,10 @@ public final class PlanReader {
    * Parses plan-wide notices, and rejects any other kind of note. Notices are printed without
    * indentation, so an error note's free text could otherwise imitate lines of the plan.
    */
-  private static List<Note> notices(List<Noted> entries) {
+  private static List<Note> notices(List<NoteJson> entries) {
     List<Note> notes = notes(entries);
     if (!notes.stream()
-        .allMatch(note -> note.code() instanceof Notice || SnapshotWarning.includes(note))) {
+        .allMatch(note -> note.code() instanceof PlanNotice || SnapshotWarning.isCodeOf(note))) {
       throw new JsonParseException("a notice has the code of another kind of note");
     }
     return notes;
@@ -140,7 +140,7 @@ public final class PlanReader {
                 ? new WriteTimes(change.writtenAt(), false)
                 : new WriteTimes(change.writtenOutside(), true),
             0)
-        .replacing(change.comparedWithCurrent().map(PlanReader::fields));
+        .withDiffFromReplacedItem(change.comparedWithCurrent().map(PlanReader::fields));
   }
 
   private static List<Skip> skips(List<Skipped> entries) {
@@ -150,7 +150,7 @@ public final class PlanReader {
                 new Skip(
                     new FullPath(entry.path()),
                     entry.category(),
-                    List.of(note(new Noted(entry.reason(), entry.paths(), entry.values()))),
+                    List.of(note(new NoteJson(entry.reason(), entry.paths(), entry.values()))),
                     fields(entry.fields())))
             .toList());
   }
@@ -166,18 +166,18 @@ public final class PlanReader {
       return RecordJson.read(json, FieldDiff.Sensitive.class);
     }
     if (json.has("diff")) {
-      return RecordJson.read(json, FieldDiff.Document.class);
+      return RecordJson.read(json, FieldDiff.PolicyDocument.class);
     }
     return json.has("added")
-        ? RecordJson.read(json, FieldDiff.Members.class)
+        ? RecordJson.read(json, FieldDiff.Elements.class)
         : RecordJson.read(json, FieldDiff.Value.class);
   }
 
-  private static List<Note> notes(List<Noted> entries) {
+  private static List<Note> notes(List<NoteJson> entries) {
     return entries.stream().map(PlanReader::note).toList();
   }
 
-  private static Note note(Noted entry) {
+  private static Note note(NoteJson entry) {
     Note.Code code = CODES.get(entry.code());
     if (code == null) {
       throw new JsonParseException("a note has an unknown code");

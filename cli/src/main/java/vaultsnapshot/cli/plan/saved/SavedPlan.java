@@ -96,15 +96,15 @@ public record SavedPlan(
       throws InvalidInputException {
     PlanFile content = PlanFile.read(file, OPTION);
     if (!content.json().has("request")) {
-      throw invalid(
+      throw invalidFileError(
           "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
               .formatted(file));
     }
-    SavedPlan saved = PlanFile.convert(OPTION, () -> of(content.report(), content.json()));
+    SavedPlan saved = PlanFile.parseOrRefuse(OPTION, () -> of(content.report(), content.json()));
     if (saved.command != expected) {
-      throw invalid(
+      throw invalidFileError(
           "%s is a plan for '%s'. Apply it with that command"
-              .formatted(file, RecordJson.label(saved.command)));
+              .formatted(file, RecordJson.jsonName(saved.command)));
     }
 
     return saved;
@@ -139,7 +139,7 @@ public record SavedPlan(
   }
 
   public <T extends Record> T request(Class<T> type) throws InvalidInputException {
-    return PlanFile.convert(OPTION, () -> RecordJson.read(request, type));
+    return PlanFile.parseOrRefuse(OPTION, () -> RecordJson.read(request, type));
   }
 
   /**
@@ -152,7 +152,7 @@ public record SavedPlan(
     // configured to hide the ID.
     if (!cluster.id().equals(actual.id())
         || (actual.id().isEmpty() && !cluster.address().equals(actual.address()))) {
-      throw invalid(
+      throw invalidFileError(
           "the plan is for another cluster: %s (ID %s). VAULT_ADDR points to %s (ID %s). Check VAULT_ADDR"
               .formatted(
                   SafeText.word(cluster.address()),
@@ -161,7 +161,7 @@ public record SavedPlan(
                   SafeText.word(actual.id())));
     }
     if (!cluster.namespace().equals(actual.namespace())) {
-      throw invalid(
+      throw invalidFileError(
           "the plan is for another namespace. Set VAULT_NAMESPACE="
               + SafeText.word(cluster.namespace())
               + ", and BAO_NAMESPACE too if you use it");
@@ -171,15 +171,15 @@ public record SavedPlan(
   public void requireSnapshots(List<PlanReport.Snapshot> actual) throws InvalidInputException {
     for (int i = 0; i < actual.size(); i++) {
       if (!actual.get(i).sha256().equals(snapshots.get(i).sha256())) {
-        throw invalid(
+        throw invalidFileError(
             "%s is not the snapshot that the plan was made from: its SHA-256 differs. Create a new plan with --out"
                 .formatted(SafeText.word(actual.get(i).location())));
       }
     }
   }
 
-  private static InvalidInputException invalid(String problem) {
-    return PlanFile.invalid(OPTION, problem);
+  private static InvalidInputException invalidFileError(String problem) {
+    return PlanFile.invalidFileError(OPTION, problem);
   }
 
   @Override

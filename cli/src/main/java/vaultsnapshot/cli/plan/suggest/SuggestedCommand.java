@@ -26,7 +26,7 @@ public sealed interface SuggestedCommand extends CliCommand
     OLD_CREDENTIALS;
 
     String option() {
-      return "--" + RecordJson.label(this);
+      return "--" + RecordJson.jsonName(this);
     }
   }
 
@@ -36,20 +36,20 @@ public sealed interface SuggestedCommand extends CliCommand
   String snapshot();
 
   /** Returns the same command with more options. */
-  Optional<SuggestedCommand> again(Flag... more);
+  Optional<SuggestedCommand> withFlags(Flag... more);
 
   /** Returns the same command with more exclusions. */
   Optional<SuggestedCommand> excluding(List<FullPath> more);
 
   /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
-  Optional<SuggestedCommand> recoverOnly(List<FullPath> paths, Flag... flags);
+  Optional<SuggestedCommand> recoverSnapshotPaths(List<FullPath> paths, Flag... flags);
 
   /**
    * Returns a {@code recover} command for only these items, given by the paths that the plan lists.
    * Those can differ from their paths in the snapshot, for example after a mount has moved.
    */
   default Optional<SuggestedCommand> recoverItems(List<FullPath> items, Flag... flags) {
-    return recoverOnly(items, flags);
+    return recoverSnapshotPaths(items, flags);
   }
 
   /**
@@ -57,11 +57,11 @@ public sealed interface SuggestedCommand extends CliCommand
    * command with those paths added. Otherwise, it recovers only those paths.
    */
   default Optional<SuggestedCommand> including(List<FullPath> missing) {
-    return recoverOnly(missing);
+    return recoverSnapshotPaths(missing);
   }
 
   /**
    * Returns a {@code recover --to} command that copies one item from the snapshot to another path.
    */
-  Optional<SuggestedCommand> copyTo(FullPath item, FullPath target);
+  Optional<SuggestedCommand> recoverTo(FullPath item, FullPath target);
 }

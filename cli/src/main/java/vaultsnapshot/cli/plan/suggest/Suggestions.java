@@ -19,40 +19,48 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * names the options and the snapshot.
  *
  * @param snapshot the argument that selects the snapshot to recover from
- * @param run the command that made the plan. It is empty when {@code show} prints the JSON record
- *     of a run, which doesn't store the command
+ * @param runningCommand the command that made the plan. It is empty when {@code show} prints the
+ *     JSON record of a run, which doesn't store the command
  * @param differing the sorted paths that differ between the FROM snapshot of {@code undo} and the
  *     running cluster. The suggested command for one conflicting path uses them to avoid reverting
  *     the paths below it
- * @param canPick whether {@code undo} without times can be suggested. It lets the user pick an
- *     interval, which needs a terminal and snapshots in the S3 bucket
+ * @param canSuggestInteractiveUndo whether {@code undo} without times can be suggested. It lets the
+ *     user pick an interval, which needs a terminal and snapshots in the S3 bucket
  * @param isOtherCluster whether another cluster took the snapshot, so that no pause or undo can use
  *     it
  */
 public record Suggestions(
     CommandRenderer commands,
     String snapshot,
-    Optional<SuggestedCommand> run,
+    Optional<SuggestedCommand> runningCommand,
     List<FullPath> differing,
-    boolean canPick,
+    boolean canSuggestInteractiveUndo,
     boolean isOtherCluster) {
   private static final String ONLY_IN_OWN_CLUSTER =
       "VAULT_ADDR must point to the cluster that took the snapshot.";
 
   public static Suggestions of(
-      CommandRenderer commands, SuggestedCommand run, List<FullPath> differing, boolean canPick) {
+      CommandRenderer commands,
+      SuggestedCommand run,
+      List<FullPath> differing,
+      boolean canSuggestInteractiveUndo) {
     return new Suggestions(
         commands,
         run.snapshot(),
         Optional.of(run),
         differing,
-        canPick,
+        canSuggestInteractiveUndo,
         /* isOtherCluster= */ false);
   }
 
   public Suggestions inOtherCluster() {
     return new Suggestions(
-        commands, snapshot, run, differing, /* canPick= */ false, /* isOtherCluster= */ true);
+        commands,
+        snapshot,
+        runningCommand,
+        differing,
+        /* canSuggestInteractiveUndo= */ false,
+        /* isOtherCluster= */ true);
   }
 
   private boolean cannotWorkHere(Flag... flags) {
@@ -65,35 +73,37 @@ public record Suggestions(
   }
 
   /** Returns the option repeated for each path, as in "--exclude a --exclude b". */
-  public String each(String option, Collection<FullPath> paths) {
+  public String repeatOption(String option, Collection<FullPath> paths) {
     return paths.stream().map(path -> option + " " + path(path)).collect(Collectors.joining(" "));
   }
 
   /** Derives a command from the running one, and renders it. */
   public Optional<String> command(Function<SuggestedCommand, Optional<SuggestedCommand>> derive) {
-    return run.flatMap(derive).flatMap(commands::render);
+    return runningCommand.flatMap(derive).flatMap(commands::render);
   }
 
   private Optional<SuggestedUndo> asUndo() {
-    return run.filter(SuggestedUndo.class::isInstance).map(SuggestedUndo.class::cast);
+    return runningCommand.filter(SuggestedUndo.class::isInstance).map(SuggestedUndo.class::cast);
   }
 
   private Optional<SuggestedRecover> asRecover() {
-    return run.filter(SuggestedRecover.class::isInstance).map(SuggestedRecover.class::cast);
+    return runningCommand
+        .filter(SuggestedRecover.class::isInstance)
+        .map(SuggestedRecover.class::cast);
   }
 
   /** Returns whether the command chooses fields or a live version of a KV secret. */
   public boolean hasSecretChoice() {
-    return asRecover().filter(own -> own.choice().isMade()).isPresent();
+    return asRecover().filter(running -> running.choice().hasFieldsOrLiveVersion()).isPresent();
   }
 
   /** Returns whether the command has {@code --to}, or chooses fields or any version. */
-  public boolean isRestricted() {
-    return asRecover().filter(SuggestedRecover::isRestricted).isPresent();
+  public boolean hasSinglePathOptions() {
+    return asRecover().filter(SuggestedRecover::hasSinglePathOptions).isPresent();
   }
 
-  public boolean isCopy() {
-    return asRecover().filter(SuggestedRecover::isCopy).isPresent();
+  public boolean hasOtherTarget() {
+    return asRecover().filter(SuggestedRecover::hasOtherTarget).isPresent();
   }
 
   private static String options(Flag... flags) {
@@ -108,8 +118,8 @@ public record Suggestions(
    * Returns the end of a sentence that advises repeating a {@code recover}. It names the snapshot,
    * because the command as typed would start at another one after a search or a new backup.
    */
-  public String again() {
-    return command(SuggestedCommand::again)
+  public String retryAdvice() {
+    return command(SuggestedCommand::withFlags)
         .map("run:"::concat)
         // The command's other paths may have been recovered from a newer snapshot.
         .orElseGet(() ->
@@ -122,10 +132,10 @@ public record Suggestions(
    * full command can be suggested, the advice for {@code recover} still names the snapshot, because
    * a second run could otherwise select a newer one.
    */
-  public String adding(Flag flag) {
+  public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
-        + command(own -> own.again(flag))
+        + command(running -> running.withFlags(flag))
             .map(":"::concat)
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
@@ -137,12 +147,12 @@ public record Suggestions(
    * @param flags the options that the suggested command needs. If no command can be derived, the
    *     sentence names them instead
    */
-  public String recover(
+  public String recoverAdvice(
       Function<SuggestedCommand, Optional<SuggestedCommand>> derive, Flag... flags) {
     if (cannotWorkHere(flags)) {
       return ONLY_IN_OWN_CLUSTER;
     }
-    if (isCopy() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
+    if (hasOtherTarget() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(options(flags));
     }
@@ -150,14 +160,14 @@ public record Suggestions(
         .map("run:"::concat)
         .orElseGet(() ->
             "run 'recover' for only that path, with %s%s%s"
-                .formatted(isCopy() ? "--to and " : "", options(flags), snapshotOption()));
+                .formatted(hasOtherTarget() ? "--to and " : "", options(flags), snapshotOption()));
   }
 
   /** Returns the end of a sentence that says how to recover a whole mount at another path. */
-  public String copyMount(FullPath mount, FullPath target) {
+  public String recoverMountElsewhereAdvice(FullPath mount, FullPath target) {
     return asRecover()
-        .filter(own -> own.exclusions().equals(Exclusions.NONE))
-        .flatMap(_ -> commands.render(SuggestedRecover.copy(snapshot, mount, target)))
+        .filter(running -> running.exclusions().equals(Exclusions.NONE))
+        .flatMap(_ -> commands.render(SuggestedRecover.toOtherTarget(snapshot, mount, target)))
         .map("run:"::concat)
         .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
   }
@@ -166,40 +176,41 @@ public record Suggestions(
    * Returns a {@code recover} of one secret without any option. With some options, the prompt
    * wouldn't offer the choice of fields.
    */
-  public Optional<String> recoverAlone(FullPath secret) {
-    return command(own ->
-        own.recoverItems(List.of(secret))
+  public Optional<String> plainRecoverCommand(FullPath secret) {
+    return command(running ->
+        running
+            .recoverItems(List.of(secret))
             .map(SuggestedRecover.class::cast)
             .map(SuggestedRecover::withoutOptions));
   }
 
-  public String recoverItems(List<FullPath> items, Flag... flags) {
-    return recover(own -> own.recoverItems(items, flags), flags);
+  public String recoverItemsAdvice(List<FullPath> items, Flag... flags) {
+    return recoverAdvice(running -> running.recoverItems(items, flags), flags);
   }
 
   /**
    * Returns the end of a sentence that says how to recover the items from the snapshot {@code
    * other} instead of the plan's snapshot.
    */
-  public String recoverFrom(String other, List<FullPath> items) {
+  public String recoverFromAdvice(String other, List<FullPath> items) {
     return new Suggestions(
             commands,
             other,
-            asRecover().map(own -> own.from(other)),
+            asRecover().map(running -> running.withSnapshot(other)),
             differing,
-            canPick,
+            canSuggestInteractiveUndo,
             isOtherCluster)
-        .recoverItems(items);
+        .recoverItemsAdvice(items);
   }
 
   /**
    * Returns the end of a sentence that says how to revert only these paths, including their
    * passwords and keys.
    */
-  public String oldCredentials(List<FullPath> paths) {
+  public String oldCredentialsAdvice(List<FullPath> paths) {
     return asUndo().isPresent()
-        ? undo(paths, own -> own.withOldCredentials(paths))
-        : recoverItems(paths, Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
+        ? undoAdvice(paths, running -> running.withOldCredentials(paths))
+        : recoverItemsAdvice(paths, Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
   }
 
   /**
@@ -208,7 +219,9 @@ public record Suggestions(
    * {@code recover}, which needs a separate run for them.
    */
   public Optional<String> undoWithOldCredentials(List<FullPath> paths) {
-    return asUndo().flatMap(own -> own.withOldCredentials(paths).again()).flatMap(commands::render);
+    return asUndo()
+        .flatMap(running -> running.withOldCredentials(paths).withFlags())
+        .flatMap(commands::render);
   }
 
   /**
@@ -217,10 +230,10 @@ public record Suggestions(
    * @param change the adjustment to make to the running command first, such as selecting another
    *     period
    */
-  public String undo(List<FullPath> paths, UnaryOperator<SuggestedUndo> change) {
+  public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> change) {
     Optional<SuggestedUndo> changed = asUndo().map(change);
     return changed
-        .flatMap(own -> own.only(paths, this::hasChangesBelow))
+        .flatMap(running -> running.limitedTo(paths, this::hasChangesBelow))
         .flatMap(commands::render)
         .map("run:"::concat)
         .orElseGet(() ->
@@ -228,24 +241,25 @@ public record Suggestions(
                 .formatted(
                     SafeText.word(changed.map(SuggestedUndo::snapshot).orElse(snapshot)),
                     changed
-                            .filter(own -> !Collections.disjoint(own.oldCredentials(), paths))
+                            .filter(
+                                running -> !Collections.disjoint(running.oldCredentials(), paths))
                             .isPresent()
                         ? ", and --old-credentials"
                         : ""));
   }
 
-  public String undoUpToNow(List<FullPath> paths) {
-    return undo(paths, own -> own.between(own.snapshot(), Optional.empty()));
+  public String undoUpToNowAdvice(List<FullPath> paths) {
+    return undoAdvice(paths, running -> running.between(running.snapshot(), Optional.empty()));
   }
 
   /**
    * Returns an {@code undo} command that lists the intervals with changes under the path prefixes
    * passed to {@code recover}, and lets the user pick one to revert.
    */
-  public Optional<String> pickOverwritten() {
+  public Optional<String> interactiveUndoCommand() {
     return asRecover()
-        .filter(_ -> canPick)
-        .flatMap(SuggestedRecover::pickOverwritten)
+        .filter(_ -> canSuggestInteractiveUndo)
+        .flatMap(SuggestedRecover::interactiveUndo)
         .flatMap(commands::render);
   }
 
@@ -253,22 +267,22 @@ public record Suggestions(
    * Returns the end of a sentence that says how to undo a change under a path prefix, for which the
    * user must pick or supply the time.
    */
-  public String pickIncident(FullPath folder) {
+  public String interactiveUndoAdvice(FullPath prefix) {
     if (isOtherCluster) {
       return ONLY_IN_OWN_CLUSTER;
     }
     return commands
-        .render(SuggestedUndo.of("", Optional.empty(), List.of(folder)))
-        .filter(_ -> canPick)
+        .render(SuggestedUndo.of("", Optional.empty(), List.of(prefix)))
+        .filter(_ -> canSuggestInteractiveUndo)
         .map("run:"::concat)
-        .orElse("run 'undo' with --path %s and a time before that change.".formatted(path(folder)));
+        .orElse("run 'undo' with --path %s and a time before that change.".formatted(path(prefix)));
   }
 
   public boolean hasChangesBelow(FullPath path) {
-    FullPath folder = path.asFolder();
+    FullPath prefix = path.asPrefix();
     // Find the first differing path below this one. No path contains a NUL character, so the binary
     // search always misses, and its insertion point is the index to check.
-    int next = -Collections.binarySearch(differing, folder.resolve("\0")) - 1;
-    return next < differing.size() && folder.contains(differing.get(next));
+    int next = -Collections.binarySearch(differing, prefix.resolve("\0")) - 1;
+    return next < differing.size() && prefix.contains(differing.get(next));
   }
 }

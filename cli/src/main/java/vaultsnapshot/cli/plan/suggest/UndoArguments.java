@@ -44,9 +44,9 @@ public record UndoArguments(
    */
   public Scope scope(String namespace) {
     return new Scope(
-        FullPath.prefixOf(namespace),
+        FullPath.namespacePrefix(namespace),
         Stream.concat(paths.stream(), lines.stream())
-            .map(path -> new FullPath(path).typedIn(namespace))
+            .map(path -> new FullPath(path).relativeTo(namespace))
             .toList());
   }
 

@@ -25,14 +25,14 @@ final class FoldedSections {
    * The most rows in a small group. The small groups of all sections get to list their item names
    * before any larger group does.
    */
-  private static final int SMALL = 12;
+  private static final int MAX_SMALL_GROUP_ROWS = 12;
 
   private final List<Section> sections;
   private final Layout layout;
   private final int height;
   private final List<List<RowGroup>> groups = new ArrayList<>();
   private final Map<RowGroup, List<Line>> shown = new HashMap<>();
-  private final Map<RowGroup, Detail> reached = new HashMap<>();
+  private final Map<RowGroup, Detail> detailByGroup = new HashMap<>();
   private final Map<Integer, List<Line>> footers = new HashMap<>();
 
   private FoldedSections(List<Section> sections, Layout layout, int height, int maxGroups) {
@@ -75,14 +75,16 @@ final class FoldedSections {
     List<RowGroup> others = smallestFirst(false);
     List<RowGroup> small =
         Stream.concat(risky.stream(), others.stream())
-            .filter(group -> group.size() <= SMALL)
+            .filter(group -> group.size() <= MAX_SMALL_GROUP_ROWS)
             .toList();
     List<RowGroup> unusual =
         small.stream()
-            .filter(group -> group.size() <= RowGrouping.FEW || !group.hasOneEdit())
+            .filter(
+                group -> group.size() <= RowGrouping.MAX_TINY_GROUP_ROWS || !group.hasSameEdits())
             .toList();
     expand(
-        small.stream().filter(group -> group.size() <= RowGrouping.FEW).toList(), Detail.SUMMARIES);
+        small.stream().filter(group -> group.size() <= RowGrouping.MAX_TINY_GROUP_ROWS).toList(),
+        Detail.SUMMARIES);
     showFooters();
     expand(small, Detail.NAMES);
     expand(unusual, Detail.SUMMARIES);
@@ -121,9 +123,9 @@ final class FoldedSections {
    */
   private void fill(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
-      if (room() > 0 && (group.size() == 1 || !reached.containsKey(group))) {
+      if (room() > 0 && (group.size() == 1 || !detailByGroup.containsKey(group))) {
         shown.put(group, group.cutTo(roomFor(group), layout));
-        reached.put(group, Detail.EVERYTHING);
+        detailByGroup.put(group, Detail.EVERYTHING);
       }
     }
   }
@@ -139,13 +141,13 @@ final class FoldedSections {
 
   private void expand(List<RowGroup> candidates, Detail detail) {
     for (RowGroup group : candidates) {
-      if (reached.getOrDefault(group, detail).compareTo(detail) <= 0) {
+      if (detailByGroup.getOrDefault(group, detail).compareTo(detail) <= 0) {
         group
             .show(detail, layout)
             .filter(lines -> Line.height(lines, layout) <= roomFor(group))
             .ifPresent(lines -> {
               shown.put(group, lines);
-              reached.put(group, detail);
+              detailByGroup.put(group, detail);
             });
       }
     }

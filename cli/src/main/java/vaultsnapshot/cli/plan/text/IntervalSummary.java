@@ -42,10 +42,10 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     List<Change> ordered =
         changes.stream()
-            .filter(change -> hasOnlyAdded || canBreakClients(change))
+            .filter(change -> hasOnlyAdded || mayBreakClients(change))
             .sorted(
                 Comparator.comparingInt((Change change) -> ORDER.indexOf(change.kind()))
-                    .thenComparing(change -> !canBreakClients(change)))
+                    .thenComparing(change -> !mayBreakClients(change)))
             .toList();
     return new IntervalSummary(
         hasOnlyAdded ? ordered.stream().limit(MAX_LINES).toList() : shorten(ordered),
@@ -61,8 +61,8 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
   }
 
-  private static boolean canBreakClients(Change change) {
-    return change.kind() != Kind.ADDED || Restriction.at(change.path()).isPresent();
+  private static boolean mayBreakClients(Change change) {
+    return change.kind() != Kind.ADDED || Restriction.ofPath(change.path()).isPresent();
   }
 
   /**
@@ -103,7 +103,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
    * Returns a line for each change that can break clients. The other counts follow the last one.
    */
   public List<String> lines(Layout layout, int indent) {
-    int named = (int) first.stream().filter(IntervalSummary::canBreakClients).count();
+    int named = (int) first.stream().filter(IntervalSummary::mayBreakClients).count();
     if (named == 0) {
       return List.of(text(layout, indent));
     }
@@ -123,7 +123,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
       long ofKind = shown.stream().filter(change -> change.kind() == kind).count();
       long others = counts.getOrDefault(kind, 0L) - ofKind;
       if (others > 0) {
-        rest.add(others + (ofKind > 0 ? " more " : " ") + RecordJson.label(kind));
+        rest.add(others + (ofKind > 0 ? " more " : " ") + RecordJson.jsonName(kind));
       }
     }
     if (!rest.isEmpty()) {
@@ -134,14 +134,14 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
   }
 
   private static String describe(Change change) {
-    return signed(change) + (change.createdAgain() ? " (created again)" : "");
+    return pathWithMarker(change) + (change.createdAgain() ? " (created again)" : "");
   }
 
   /**
    * Returns the changed path, preceded by + if it was added, ~ if it was changed, or - if it was
    * deleted.
    */
-  public static String signed(Change change) {
+  public static String pathWithMarker(Change change) {
     return switch (change.kind()) {
           case ADDED -> "+ ";
           case CHANGED -> "~ ";
@@ -151,7 +151,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
   }
 
   /** Returns the line that counts the intervals that a table omits because they have no changes. */
-  public static String ofHidden(long count, boolean areOthersShown) {
+  public static String describeHiddenIntervals(long count, boolean areOthersShown) {
     return "%s %s no changes."
         .formatted(
             Amounts.count(count, areOthersShown ? "other interval" : "interval"),

@@ -21,7 +21,7 @@ enum Restriction {
     this.paths = Pattern.compile(paths);
   }
 
-  static Optional<Restriction> at(String path) {
+  static Optional<Restriction> ofPath(String path) {
     return Stream.of(values()).filter(kind -> kind.paths.matcher(path).matches()).findFirst();
   }
 
@@ -31,7 +31,7 @@ enum Restriction {
       // Deleting an enforcement widens access, so there is no command to paste.
       return "logins that it covers fail without MFA, so check that it is intended";
     }
-    if (item.text().startsWith("sys/" + Quotas.OF_PAUSE)) {
+    if (item.text().startsWith("sys/" + Quotas.PAUSE_QUOTA_PREFIX)) {
       return "belongs to a pause, so only 'end-pause' should remove it";
     }
     return "requests above its limit get HTTP 429"

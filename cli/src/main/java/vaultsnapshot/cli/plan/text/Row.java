@@ -24,12 +24,12 @@ import vaultsnapshot.recovery.snapshot.items.ApiFields;
 record Row(
     Marker marker,
     String path,
-    boolean pause,
+    boolean needsPause,
     List<FieldDiff> fields,
     List<Times.Written> times,
     Supplier<List<String>> notes,
     String source) {
-  static final String DETAILS = "      ";
+  static final String DETAIL_INDENT = "      ";
 
   /**
    * The longest one-line row in output for scripts, which has no terminal width. A longer row gets
@@ -57,7 +57,7 @@ record Row(
       this.colour = colour;
     }
 
-    String before(String label, boolean pause) {
+    String rowStart(String label, boolean pause) {
       return "  " + sign + " " + label + (pause ? " [pause]" : "");
     }
   }
@@ -65,15 +65,15 @@ record Row(
   Row(
       Marker marker,
       String path,
-      boolean pause,
+      boolean needsPause,
       List<FieldDiff> fields,
       List<Times.Written> times,
       Supplier<List<String>> notes) {
-    this(marker, path, pause, fields, times, notes, "");
+    this(marker, path, needsPause, fields, times, notes, "");
   }
 
   Row withNotes(List<String> others) {
-    return new Row(marker, path, pause, fields, times, () -> others, source);
+    return new Row(marker, path, needsPause, fields, times, () -> others, source);
   }
 
   /** Returns the path with all details, on one line if they fit there and the row has no source. */
@@ -81,7 +81,7 @@ record Row(
     // A replaced password is easy to miss after several lines of added fields.
     boolean addsMany = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
     List<String> details = details(addsMany ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
-    String start = marker.before(SafeText.word(path), pause);
+    String start = marker.rowStart(SafeText.word(path), needsPause);
     String joined = (start + "  " + String.join("; ", details)).stripTrailing();
     List<Line> lines = new ArrayList<>();
     int width = layout.isPlain() ? PLAIN_WIDTH : layout.width();
@@ -93,7 +93,7 @@ record Row(
       lines.add(new Line(sharesLine ? withSource : start, marker.colour));
       details.stream()
           .skip(sharesLine ? 1 : 0)
-          .forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
+          .forEach(detail -> lines.addAll(Line.wrap(DETAIL_INDENT, detail, Colour.NONE, layout)));
     }
     lines.addAll(policyDiff(layout));
     return lines;
@@ -105,7 +105,7 @@ record Row(
     if (all.size() == 1) {
       return all.getFirst();
     }
-    String start = marker.before(SafeText.word(path), pause);
+    String start = marker.rowStart(SafeText.word(path), needsPause);
     String details =
         " " + String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("") + " ";
     int end =
@@ -161,27 +161,27 @@ record Row(
   List<Line> policyDiff(Layout layout) {
     return fields.stream()
         .flatMap(field ->
-            field instanceof FieldDiff.Document policy
-                ? PolicyDiff.render(DETAILS, policy.before(), policy.after(), layout).stream()
+            field instanceof FieldDiff.PolicyDocument policy
+                ? PolicyDiff.render(DETAIL_INDENT, policy.before(), policy.after(), layout).stream()
                 : Stream.empty())
         .toList();
   }
 
   private static String describe(FieldDiff field) {
-    String name = SafeText.word(ApiFields.spelling(field.name()));
+    String name = SafeText.word(ApiFields.apiNameOfPlanField(field.name()));
     return switch (field) {
       case FieldDiff.Value value ->
           "%s: %s -> %s"
               .formatted(
                   name,
-                  SafeText.word(ApiFields.readable(field.name(), value.before())),
-                  SafeText.word(ApiFields.readable(field.name(), value.after())));
-      case FieldDiff.Members list when list.removed().isEmpty() && list.added().isEmpty() ->
+                  SafeText.word(ApiFields.displayValue(field.name(), value.before())),
+                  SafeText.word(ApiFields.displayValue(field.name(), value.after())));
+      case FieldDiff.Elements list when list.removed().isEmpty() && list.added().isEmpty() ->
           name + " (reordered)";
-      case FieldDiff.Members list ->
+      case FieldDiff.Elements list ->
           name + ":" + members(" -", list.removed()) + members(" +", list.added());
 
-      case FieldDiff.Sensitive _, FieldDiff.Document _ -> "";
+      case FieldDiff.Sensitive _, FieldDiff.PolicyDocument _ -> "";
     };
   }
 

@@ -34,8 +34,8 @@ final class RowGroup {
   private final List<Row> rows;
   private final String prefix;
   private final String noun;
-  private final boolean hasOneEdit;
-  private final String shared;
+  private final boolean hasSameEdits;
+  private final String sharedDescription;
 
   RowGroup(List<Row> rows) {
     this.rows = rows;
@@ -49,9 +49,10 @@ final class RowGroup {
     String first = RowGrouping.kindOf(rows.getFirst());
     this.noun = rows.stream().map(RowGrouping::kindOf).allMatch(first::equals) ? first : "item";
     List<String> edit = RowGrouping.editOf(rows.getFirst());
-    this.hasOneEdit = rows.stream().map(RowGrouping::editOf).allMatch(edit::equals);
-    this.shared =
-        Stream.concat(period(rows).stream(), hasOneEdit ? rows.getFirst().edits() : Stream.empty())
+    this.hasSameEdits = rows.stream().map(RowGrouping::editOf).allMatch(edit::equals);
+    this.sharedDescription =
+        Stream.concat(
+                period(rows).stream(), hasSameEdits ? rows.getFirst().edits() : Stream.empty())
             .collect(Collectors.joining("; "));
   }
 
@@ -87,8 +88,8 @@ final class RowGroup {
    * Returns whether all rows have the same field changes, so that the group needs to describe them
    * only once.
    */
-  boolean hasOneEdit() {
-    return hasOneEdit;
+  boolean hasSameEdits() {
+    return hasSameEdits;
   }
 
   boolean isPolicy() {
@@ -113,7 +114,7 @@ final class RowGroup {
               size() == 1 ? List.of(rows.getFirst().summary(layout)) : names(size(), layout);
           case SUMMARIES -> rows.stream().map(row -> row.summary(layout)).toList();
           case EVERYTHING ->
-              size() > RowGrouping.FEW && hasOneEdit && isPolicy()
+              size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && isPolicy()
                   ? Stream.concat(
                           names(size(), layout).stream(),
                           rows.getFirst().policyDiff(layout).stream())
@@ -153,7 +154,8 @@ final class RowGroup {
     }
     Line rest =
         new Line(
-            Row.DETAILS + "... " + Amounts.count(all.size() - count, "more line"), Colour.NONE);
+            Row.DETAIL_INDENT + "... " + Amounts.count(all.size() - count, "more line"),
+            Colour.NONE);
     return count < 2
         ? List.of(row.summary(layout))
         : Stream.concat(all.stream().limit(count), Stream.of(rest)).toList();
@@ -165,18 +167,25 @@ final class RowGroup {
     List<Line> lines = new ArrayList<>();
     StringBuilder line =
         new StringBuilder(
-            marker.before(
+            marker.rowStart(
                 prefix.isEmpty() ? "(several mounts)" : SafeText.word(prefix),
-                rows.stream().anyMatch(Row::pause)));
+                rows.stream().anyMatch(Row::needsPause)));
     line.append("  ").append(Amounts.count(size(), noun));
     int room = layout.width() - line.length() - ", each ...:".length();
     // What the rows change can matter more than their names, such as a policy that they gain.
-    List<Line> edit = Line.wrap(Row.DETAILS, "each " + shared, Colour.NONE, layout);
+    List<Line> edit =
+        Line.wrap(Row.DETAIL_INDENT, "each " + sharedDescription, Colour.NONE, layout);
     boolean editFollows =
-        count > 0 && !shared.isEmpty() && shared.length() > room && edit.size() <= MAX_EDIT_LINES;
-    if (!shared.isEmpty() && room > 0 && !editFollows) {
+        count > 0
+            && !sharedDescription.isEmpty()
+            && sharedDescription.length() > room
+            && edit.size() <= MAX_EDIT_LINES;
+    if (!sharedDescription.isEmpty() && room > 0 && !editFollows) {
       line.append(", each ")
-          .append(shared.length() <= room ? shared : shared.substring(0, room) + "...");
+          .append(
+              sharedDescription.length() <= room
+                  ? sharedDescription
+                  : sharedDescription.substring(0, room) + "...");
     }
     line.append(count == 0 ? "" : ":");
     for (int i = 0; i < count; i++) {
@@ -186,7 +195,7 @@ final class RowGroup {
       }
       if (line.length() + 1 + name.length() > layout.width()) {
         lines.add(new Line(line.toString(), marker.colour));
-        line = new StringBuilder(Row.DETAILS + name);
+        line = new StringBuilder(Row.DETAIL_INDENT + name);
       } else {
         line.append(' ').append(name);
       }

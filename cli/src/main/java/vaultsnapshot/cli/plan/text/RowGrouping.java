@@ -29,7 +29,7 @@ final class RowGrouping {
    * The most rows in a very small group. In a shortened plan, such groups get a line for each row
    * before larger groups get to list their item names.
    */
-  static final int FEW = 3;
+  static final int MAX_TINY_GROUP_ROWS = 3;
 
   /**
    * The longest gap between two KV writes in the same burst. A burst is a series of writes in quick
@@ -49,7 +49,7 @@ final class RowGrouping {
   private List<RowGroup> groups;
 
   private RowGrouping(List<Row> rows) {
-    this.groups = asGroups(by(rows, Row::marker));
+    this.groups = asGroups(groupBy(rows, Row::marker));
   }
 
   /**
@@ -62,17 +62,17 @@ final class RowGrouping {
   static List<RowGroup> of(List<Row> rows, int limit) {
     RowGrouping grouping = new RowGrouping(rows);
     if (limit > 0) {
-      grouping.split(group -> by(group.rows(), RowGrouping::kindOf), Integer.MAX_VALUE);
+      grouping.split(group -> groupBy(group.rows(), RowGrouping::kindOf), Integer.MAX_VALUE);
       grouping.split(group -> byPattern(group.rows(), burstsOf(group.rows())), Integer.MAX_VALUE);
       grouping.split(group -> byPattern(group.rows(), RowGrouping::editOf), limit);
     }
     for (int before = 0; before != grouping.groups.size(); ) {
       before = grouping.groups.size();
-      grouping.split(group -> by(group.rows(), group::nextSegment), limit);
+      grouping.split(group -> groupBy(group.rows(), group::nextSegment), limit);
     }
     return grouping.groups.stream()
         .sorted(
-            Comparator.comparing((RowGroup group) -> group.size() > FEW)
+            Comparator.comparing((RowGroup group) -> group.size() > MAX_TINY_GROUP_ROWS)
                 .thenComparing(group -> group.rows().getFirst().path()))
         .toList();
   }
@@ -100,19 +100,20 @@ final class RowGrouping {
 
   /**
    * Partitions rows by the value of {@code key}. The {@code MAX_PATTERNS} most common values get a
-   * partition each. Values with at most {@code FEW} rows share one partition, and all remaining
-   * values share another.
+   * partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one partition, and
+   * all remaining values share another.
    */
   private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
     List<List<Row>> parts =
-        by(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
+        groupBy(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
     IdentityHashMap<Row, Integer> ranks = new IdentityHashMap<>();
     for (int rank = 0; rank < parts.size(); rank++) {
       for (Row row : parts.get(rank)) {
-        ranks.put(row, parts.get(rank).size() <= FEW ? -1 : Math.min(rank, MAX_PATTERNS));
+        ranks.put(
+            row, parts.get(rank).size() <= MAX_TINY_GROUP_ROWS ? -1 : Math.min(rank, MAX_PATTERNS));
       }
     }
-    return by(rows, row -> ranks.getOrDefault(row, -1));
+    return groupBy(rows, row -> ranks.getOrDefault(row, -1));
   }
 
   /**
@@ -151,7 +152,7 @@ final class RowGrouping {
         .toList();
   }
 
-  private static Collection<List<Row>> by(List<Row> rows, Function<Row, Object> key) {
+  private static Collection<List<Row>> groupBy(List<Row> rows, Function<Row, Object> key) {
     return rows.stream()
         .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
         .values();

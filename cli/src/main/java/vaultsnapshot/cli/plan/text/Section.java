@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
-import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 
 /**
@@ -52,7 +52,7 @@ record Section(
   }
 
   /** Returns a section of skipped items in fewer lines, if that hides no consequence. */
-  Section condensed(Placement placement) {
+  Section condensed(OutputMode outputMode) {
     if (rows.size() > MAX_CONDENSED_ROWS) {
       return this;
     }
@@ -62,7 +62,7 @@ record Section(
             .allMatch(row ->
                 row.marker() == Row.Marker.UNTOUCHED
                     && row.notes().get().isEmpty()
-                    && (row.fields().isEmpty() || !placement.prints(TextKind.EXPLANATION)));
+                    && (row.fields().isEmpty() || !outputMode.prints(TextKind.EXPLANATION)));
     return needsOnlyPaths
         ? new Section(title, isRisky, rows, shared, List.of(), true)
         : withSharedAdvice();
@@ -74,7 +74,7 @@ record Section(
     for (Row row : rows) {
       List<String> notes = row.notes().get();
       Optional<String> command =
-          notes.isEmpty() ? Optional.empty() : ReasonTexts.onlyCommand(notes.getLast());
+          notes.isEmpty() ? Optional.empty() : MergeSkipTexts.onlyCommand(notes.getLast());
       if (command.isEmpty() || rows.size() == 1) {
         return this;
       }

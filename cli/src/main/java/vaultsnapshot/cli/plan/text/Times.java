@@ -49,7 +49,7 @@ public final class Times {
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
-  static String outside(TimeWindow window) {
+  static String describeOutside(TimeWindow window) {
     Optional<String> start = window.start().map(time -> asTyped(time, window));
     Optional<String> end = window.end().map(time -> asTyped(time, window));
     if (start.isPresent() && end.isPresent()) {

@@ -2,12 +2,12 @@ package vaultsnapshot.recovery.inspect.diff;
 
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
 /**
  * A change between two snapshots, with the identifiers needed to find its item in other snapshots.
  *
- * @param source the item's main storage record, from the first snapshot if that has the item
+ * @param parsedKey the item's main storage record, from the first snapshot if that has the item
  * @param ids the item's IDs. An item that was deleted and created again can have two
  * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
  *     tuning settings, also the mount's path
@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
  */
 public record ChangedItem(
     Change change,
-    RecordName source,
+    ParsedStorageKey parsedKey,
     Set<String> ids,
     Set<String> paths,
     Optional<PolicyTexts> policy) {
@@ -25,15 +25,17 @@ public record ChangedItem(
    */
   public record PolicyTexts(String before, String after) {}
 
-  public ChangedItem(Change change, RecordName source, Set<String> ids, Set<String> paths) {
-    this(change, source, ids, paths, Optional.empty());
+  public ChangedItem(
+      Change change, ParsedStorageKey parsedKey, Set<String> ids, Set<String> paths) {
+    this(change, parsedKey, ids, paths, Optional.empty());
   }
 
   /**
    * Returns a changed item that is identified only by the storage key and path of a single record.
    */
-  static ChangedItem of(Change change, RecordName source) {
-    return new ChangedItem(change, source, Set.of(source.key()), Set.of(source.path()));
+  static ChangedItem of(Change change, ParsedStorageKey parsedKey) {
+    return new ChangedItem(
+        change, parsedKey, Set.of(parsedKey.storageKey()), Set.of(parsedKey.path()));
   }
 
   /**

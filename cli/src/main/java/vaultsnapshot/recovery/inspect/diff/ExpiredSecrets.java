@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 
@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
  * expires, so its record is the same in both.
  */
 final class ExpiredSecrets {
-  private final Side before;
-  private final Side after;
+  private final ComparedSnapshot before;
+  private final ComparedSnapshot after;
   private final Scope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
@@ -31,19 +31,19 @@ final class ExpiredSecrets {
    */
   private final Map<String, byte[]> due = new ConcurrentHashMap<>();
 
-  ExpiredSecrets(Side before, Side after, Scope scope) throws IOException {
+  ExpiredSecrets(ComparedSnapshot before, ComparedSnapshot after, Scope scope) throws IOException {
     this.before = before;
     this.after = after;
     this.scope = scope;
     SnapshotMounts mounts = new SnapshotMounts(before.snapshot);
     for (NamespacedMount engine : mounts.all()) {
-      String folder = mounts.folderOf(engine);
-      if (after.names.hasUserMount(folder)
+      String prefix = mounts.storagePrefixOf(engine);
+      if (after.keyParser.hasUserMount(prefix)
           && (scope.touches(engine.pathText())
-              || scope.touches(after.names.of(folder).mountPath()))) {
-        KvMount.of(engine.entry(), mounts.home(engine))
-            .filter(KvMount::versioned)
-            .ifPresent(mount -> metadataPrefixes.add(mount.namePrefix()));
+              || scope.touches(after.keyParser.parse(prefix).mountPath()))) {
+        KvMount.of(engine.entry(), mounts.namespaceContaining(engine))
+            .filter(KvMount::isVersioned)
+            .ifPresent(mount -> metadataPrefixes.add(mount.listingStoragePrefix()));
       }
     }
   }
@@ -69,7 +69,7 @@ final class ExpiredSecrets {
 
   /**
    * Returns the KV secrets that were due to expire and whose metadata is the same in both
-   * snapshots. Secrets whose metadata has changed are reported by {@code Comparison} instead.
+   * snapshots. Secrets whose metadata has changed are reported by {@code SnapshotComparer} instead.
    */
   List<ChangedItem> confirmDue() throws IOException {
     List<ChangedItem> found = new ArrayList<>();
@@ -78,20 +78,26 @@ final class ExpiredSecrets {
         (key, content) -> {
           byte[] metadata = due.get(key);
           if (metadata != null && Arrays.equals(metadata, content.read())) {
-            describe(before.names.of(key), KvMetadata.read(key, metadata)).ifPresent(found::add);
+            describe(before.keyParser.parse(key), KvMetadata.read(key, metadata))
+                .ifPresent(found::add);
           }
         });
     return found;
   }
 
-  private Optional<ChangedItem> describe(RecordName name, KvMetadata secret) {
-    String path = name.mountPath() + secret.name();
-    if (!scope.contains(path) && after.pathOf(name, path).filter(scope::contains).isEmpty()) {
+  private Optional<ChangedItem> describe(ParsedStorageKey parsedKey, KvMetadata secret) {
+    String path = parsedKey.mountPath() + secret.name();
+    if (!scope.contains(path)
+        && after.translatePath(parsedKey, path).filter(scope::contains).isEmpty()) {
       return Optional.empty();
     }
     Change change =
-        Change.of(Change.Kind.DELETED, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
+        Change.of(Change.Kind.DELETED, scope.relativize(path), Change.Subject.EXPIRED_SECRET);
     return Optional.of(
-        new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
+        new ChangedItem(
+            change,
+            parsedKey,
+            Set.of(parsedKey.mountStoragePrefix() + secret.name()),
+            Set.of(path)));
   }
 }

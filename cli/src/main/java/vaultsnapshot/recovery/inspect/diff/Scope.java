@@ -60,15 +60,15 @@ public record Scope(String namespace, List<String> paths) {
    * Returns whether the scope contains anything at or below a Vault path, which includes its
    * namespace.
    */
-  boolean touches(String folder) {
+  boolean touches(String prefix) {
     boolean isAbove =
-        namespace.startsWith(folder)
-            || paths.stream().anyMatch(path -> (namespace + path).startsWith(folder));
-    return contains(folder) || (folder.endsWith("/") && isAbove);
+        namespace.startsWith(prefix)
+            || paths.stream().anyMatch(path -> (namespace + path).startsWith(prefix));
+    return contains(prefix) || (prefix.endsWith("/") && isAbove);
   }
 
   /** Returns the path relative to the scope's namespace. */
-  String shorten(String fullPath) {
+  String relativize(String fullPath) {
     return fullPath.startsWith(namespace) && !fullPath.equals(namespace)
         ? fullPath.substring(namespace.length())
         : fullPath;

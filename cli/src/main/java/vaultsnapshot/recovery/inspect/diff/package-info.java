@@ -1,7 +1,7 @@
 /**
  * Compares two snapshots item by item. Its results contain no secrets. Start reading at {@code
- * SnapshotDiff}. {@code Comparison} finds the records that differ, and {@code ChangedItems} joins
- * them into items.
+ * SnapshotDiff}. {@code SnapshotComparer} finds the records that differ, and {@code
+ * ItemChangeCollector} joins them into items.
  */
 @NullMarked
 package vaultsnapshot.recovery.inspect.diff;

@@ -18,15 +18,15 @@ public final class StorageUsage {
   private static final String NAMESPACES = "namespaces/";
   private static final String LEASES = "sys/expire/id/";
 
-  private final Map<String, Sum> parts = new HashMap<>();
-  private final Map<Folder, Sum> folders = new HashMap<>();
+  private final Map<String, Sum> categories = new HashMap<>();
+  private final Map<KvPathPrefix, Sum> kvPaths = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
   /**
    * The storage prefix of the previous entry's mount, cached because a mount's entries are
    * adjacent.
    */
-  private String mountFolder = "";
+  private String mountPrefix = "";
 
   private Sum mount = new Sum();
 
@@ -63,7 +63,7 @@ public final class StorageUsage {
    * aren't broken down by path.
    */
   public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
-    return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
+    return new StorageUsage().count(snapshot.archive(), new KvPathPrefixes(scratch));
   }
 
   /**
@@ -73,26 +73,29 @@ public final class StorageUsage {
    */
   public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratch) throws IOException {
     StorageUsage usage = new StorageUsage();
-    KvFolders kv = new KvFolders(scratch);
-    Namespace.folders(snapshot).forEach((path, folder) -> usage.names.put(folder, path));
+    KvPathPrefixes kv = new KvPathPrefixes(scratch);
+    Namespace.storagePrefixesByPath(snapshot)
+        .forEach((path, folder) -> usage.names.put(folder, path));
     for (String path : snapshot.readableNamespaces()) {
       Namespace namespace = snapshot.namespace(path);
-      String prefix = FullPath.prefixOf(path);
+      String prefix = FullPath.namespacePrefix(path);
       for (Mount mount : namespace.mounts()) {
-        usage.names.put(mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.kind()));
+        usage.names.put(
+            mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.typeAndVersion()));
         kv.add(namespace, mount, prefix);
       }
     }
     return usage.count(snapshot.archive(), kv);
   }
 
-  private StorageUsage count(SealedSnapshot.Archive archive, KvFolders kv) throws IOException {
+  private StorageUsage count(SealedSnapshot.Archive archive, KvPathPrefixes kv) throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
       while (reader.next("")) {
         String key = reader.key();
-        int bytes = reader.entry().length;
+        int bytes = reader.serializedEntry().length;
         add(key, bytes);
-        kv.folderOf(mountFolder, key, reader).ifPresent(folder -> sum(folders, folder).add(bytes));
+        kv.visitEntry(mountPrefix, key, reader)
+            .ifPresent(prefix -> sum(kvPaths, prefix).add(bytes));
       }
     }
     return this;
@@ -103,11 +106,11 @@ public final class StorageUsage {
    * would dominate the run time.
    */
   private void add(String key, long bytes) {
-    if (!mountFolder.isEmpty() && key.startsWith(mountFolder)) {
+    if (!mountPrefix.isEmpty() && key.startsWith(mountPrefix)) {
       mount.add(bytes);
       return;
     }
-    mountFolder = "";
+    mountPrefix = "";
     int root = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
     String namespace = names.getOrDefault(key.substring(0, root), key.substring(0, root));
     boolean isAuthMethod = key.startsWith("auth/", root);
@@ -117,14 +120,14 @@ public final class StorageUsage {
     if ((isAuthMethod || key.startsWith("logical/", root)) && end > start) {
       String uuid = key.substring(start, end);
       String unknown = isAuthMethod ? "login method " : "engine ";
-      mountFolder = key.substring(0, end + 1);
-      mount = sum(parts, names.getOrDefault(uuid, namespace + unknown + uuid));
+      mountPrefix = key.substring(0, end + 1);
+      mount = sum(categories, names.getOrDefault(uuid, namespace + unknown + uuid));
       mount.add(bytes);
     } else if (key.startsWith(LEASES, root) && leaseEnd > root + LEASES.length()) {
-      sum(parts, namespace + "leases").add(bytes);
+      sum(categories, namespace + "leases").add(bytes);
       sum(leases, namespace + key.substring(root + LEASES.length(), leaseEnd)).add(bytes);
     } else {
-      sum(parts, namespace + describe(key.substring(root))).add(bytes);
+      sum(categories, namespace + describe(key.substring(root))).add(bytes);
     }
   }
 
@@ -146,25 +149,25 @@ public final class StorageUsage {
    * Returns the size of each secrets engine and auth method, and of the leases, tokens, policies
    * and cluster settings, the largest first.
    */
-  public List<Size> parts() {
-    return sorted(parts);
+  public List<Size> categories() {
+    return sorted(categories);
   }
 
   /**
    * Returns the sizes of the paths in KV engines, each including its subpaths, the largest first.
    */
-  public List<Size> folders() {
+  public List<Size> kvPaths() {
     Map<String, Sum> totals = new HashMap<>();
-    folders.forEach((folder, own) -> {
-      sum(totals, folder.path()).add(own);
-      folder.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
+    kvPaths.forEach((prefix, own) -> {
+      sum(totals, prefix.path()).add(own);
+      prefix.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
     });
     // Omit a parent path if all of its entries are in one subpath, because it would duplicate that
     // subpath's row.
-    folders.forEach((folder, own) ->
-        folder
+    kvPaths.forEach((prefix, own) ->
+        prefix
             .parent()
-            .map(Folder::path)
+            .map(KvPathPrefix::path)
             .filter(parent -> sum(totals, parent).entries == own.entries)
             .ifPresent(totals::remove));
     return sorted(totals);

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.LiveMount;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 
 /**
  * The inputs for recovering one mount's items through the API: the mount in the snapshot, the mount
@@ -23,20 +23,20 @@ public final class ApiItemSource {
   public final NamespacedMount mount;
   public final LiveMount live;
   private final Selection selection;
-  private final Predicate<String> search;
-  private final Predicate<String> isWithheld;
+  private final Predicate<String> onItemFound;
+  private final Predicate<String> isLeftOut;
 
   /**
    * Whether {@code --to} sends the items to another path. It is computed once, because it is needed
    * for each item, and a request can have 100,000 paths.
    */
-  private final boolean isCopy;
+  private final boolean hasOtherTarget;
 
   /**
    * Creates the inputs for one mount.
    *
    * @param selection the part of the user's selection that lies in this mount
-   * @param search is called with the full path of each item found in the snapshot, and returns
+   * @param onItemFound is called with the full path of each item found in the snapshot, and returns
    *     whether to read that item
    */
   public ApiItemSource(
@@ -45,31 +45,31 @@ public final class ApiItemSource {
       NamespacedMount mount,
       LiveMount live,
       Selection selection,
-      Predicate<String> search,
-      Predicate<String> isWithheld) {
+      Predicate<String> onItemFound,
+      Predicate<String> isLeftOut) {
     this.request = request;
     this.older = older;
     this.mount = mount;
     this.live = live;
     this.selection = selection;
-    this.search = search;
-    this.isWithheld = isWithheld;
-    this.isCopy = selection.paths().stream().anyMatch(WantedPath::isCopy);
+    this.onItemFound = onItemFound;
+    this.isLeftOut = isLeftOut;
+    this.hasOtherTarget = selection.paths().stream().anyMatch(WantedPath::hasOtherTarget);
   }
 
-  public Namespace home() {
-    return older.home(mount);
+  public Namespace namespace() {
+    return older.namespaceContaining(mount);
   }
 
-  public Products products() throws IOException, InterruptedException {
-    return new Products(home().isOfOpenBao(), live.api().isOpenBao());
+  public SourceAndTargetProducts products() throws IOException, InterruptedException {
+    return new SourceAndTargetProducts(namespace().isOpenBao(), live.api().isOpenBao());
   }
 
   /**
    * Returns the requested paths, relative to the mount. A request for the mount itself is an empty
    * string.
    */
-  public List<String> typedNames() {
+  public List<String> requestedNames() {
     return selection.paths().stream()
         .map(path -> path.path().substring(mount.pathText().length()))
         .toList();
@@ -79,38 +79,38 @@ public final class ApiItemSource {
    * Returns whether a requested path starts with this prefix, or this prefix starts with a
    * requested path.
    */
-  public boolean touches(String folder) {
-    return typedNames().stream()
-        .anyMatch(name -> name.startsWith(folder) || folder.startsWith(name));
+  public boolean touches(String prefix) {
+    return requestedNames().stream()
+        .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
   }
 
   /** Records that the snapshot has this item, and returns whether to read it. */
-  public boolean wants(String name) {
-    return search.test(mount.pathText() + name);
+  public boolean recordAndTestWanted(String name) {
+    return onItemFound.test(mount.pathText() + name);
   }
 
   /** Returns whether this run tries to recover an item, whether through the API or in a pause. */
   public boolean selects(String name) {
     return request.selection().contains(mount.pathText() + name)
-        && !isWithheld.test(live.fullPath() + targetOf(name));
+        && !isLeftOut.test(live.fullPath() + targetOf(name));
   }
 
   public boolean isNamed(String name) {
-    return selection.names(mount.pathText() + name);
+    return selection.hasExactPath(mount.pathText() + name);
   }
 
   /**
    * Returns whether {@code --to} sends the items to another path than they have in the snapshot.
    */
-  public boolean isCopy() {
-    return isCopy;
+  public boolean hasOtherTarget() {
+    return hasOtherTarget;
   }
 
   /** Returns the path that an item is written to, relative to the mount in the running cluster. */
   public String targetOf(String name) {
     String path = mount.pathText() + name;
     List<WantedPath> wanted = selection.pathsOf(path);
-    if (wanted.isEmpty() || !wanted.getFirst().isCopy()) {
+    if (wanted.isEmpty() || !wanted.getFirst().hasOtherTarget()) {
       return name;
     }
     return wanted.getFirst().targetOf(path).substring(live.fullPath().length());
@@ -119,7 +119,7 @@ public final class ApiItemSource {
   /**
    * Returns an item's path in the snapshot for use in messages, relative to the user's namespace.
    */
-  public String show(String name) {
-    return request.show(mount.pathText() + name);
+  public String displayPath(String name) {
+    return request.displayPath(mount.pathText() + name);
   }
 }

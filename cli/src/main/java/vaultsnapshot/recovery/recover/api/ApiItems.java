@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 public interface ApiItems {
   /**
    * Passes the wanted items to the receiver. An implementation must call {@link
-   * ApiItemSource#wants} for every item that it finds, because that method also records which paths
-   * exist in the snapshot.
+   * ApiItemSource#recordAndTestWanted} for every item that it finds, because that method also
+   * records which paths exist in the snapshot.
    */
   void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 
@@ -50,17 +50,17 @@ public interface ApiItems {
    * Returns the notice that says what the API can't recover if the original engine is gone, such as
    * older KV versions.
    */
-  default Optional<Notice> lostWithEngine() {
+  default Optional<PlanNotice> noticeIfEngineIsGone() {
     return Optional.empty();
   }
 
   /** Returns notices about changes to the engine that can break clients even if all items match. */
-  default List<Note> drift() {
+  default List<Note> engineChangeNotices() {
     return List.of();
   }
 
   /** Returns the names that {@link #read} skipped, because the snapshot marks them as deleted. */
-  default Set<String> deleted() {
+  default Set<String> deletedNames() {
     return Set.of();
   }
 

@@ -37,7 +37,7 @@ public enum ApiKind {
     if (mount.isAuthMethod()) {
       return Optional.empty();
     }
-    return switch (mount.rootType()) {
+    return switch (mount.typeWithoutNsPrefix()) {
       case "kv", "generic" -> Optional.of(KV);
       case "transit" -> Optional.of(TRANSIT);
       case "pki" -> Optional.of(PKI);
@@ -48,7 +48,7 @@ public enum ApiKind {
   }
 
   /** Returns whether the API can write the item with this path below the mount. */
-  public boolean owns(String name) {
+  public boolean canWrite(String name) {
     return paths.stream()
         .anyMatch(path ->
             (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
@@ -58,9 +58,9 @@ public enum ApiKind {
    * Returns whether the API can write the item at this path, or any item under it. The path is
    * relative to the mount, and its trailing slash is optional.
    */
-  public boolean reaches(String name) {
-    String folder = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
-    return owns(name) || paths.stream().anyMatch(path -> path.startsWith(folder));
+  public boolean canWriteAtOrBelow(String name) {
+    String prefix = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
+    return canWrite(name) || paths.stream().anyMatch(path -> path.startsWith(prefix));
   }
 
   ApiItems itemsOf(ApiItemSource source) throws IOException, InterruptedException {
@@ -79,12 +79,13 @@ public enum ApiKind {
    * ApiItem}.
    */
   private static void offerIdentities(ApiItemSource source) throws IOException {
-    if (source.isCopy()) {
+    if (source.hasOtherTarget()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }
     for (Identity identity :
-        IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.mount)).all()) {
-      identity.itemPaths().forEach(source::wants);
+        IdentityStore.read(source.older.snapshot(), source.older.storagePrefixOf(source.mount))
+            .all()) {
+      identity.itemPaths().forEach(source::recordAndTestWanted);
     }
   }
 }

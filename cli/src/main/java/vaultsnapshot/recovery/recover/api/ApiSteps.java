@@ -21,9 +21,9 @@ import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.recover.model.Findings;
-import vaultsnapshot.recovery.snapshot.Folders;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * makes the write that this new comparison yields.
  */
 public final class ApiSteps {
-  private final List<Source> sources = new ArrayList<>();
+  private final List<ItemGroup> sources = new ArrayList<>();
   private final Map<String, Policy> policies = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
 
@@ -51,7 +51,7 @@ public final class ApiSteps {
     /**
      * Handles one item.
      *
-     * @param key the item's path, in the form that {@link Findings} uses as a key
+     * @param key the item's path, in the form that {@link PlanDraft} uses as a key
      * @param compare compares the item with the running cluster, with new requests each time that
      *     it runs
      */
@@ -62,9 +62,9 @@ public final class ApiSteps {
    * A group of items that are written in one step, such as those of one mount.
    *
    * @param isSeparable tests, by an item's key, whether no other write depends on that item, so
-   *     that it can move to a step of its own. See {@link WriteStep#separable}
+   *     that it can move to a step of its own. See {@link WriteStep#separablePaths}
    */
-  record Source(
+  record ItemGroup(
       Phase phase,
       String namespace,
       Collection<String> keys,
@@ -73,13 +73,13 @@ public final class ApiSteps {
 
   private record Policy(String namespace, Task<LiveComparison> compare) {}
 
-  void add(Source source) {
+  void add(ItemGroup source) {
     sources.add(source);
   }
 
   void add(Phase phase, String namespace, String key, Task<LiveComparison> compare) {
     add(
-        new Source(
+        new ItemGroup(
             phase, namespace, List.of(key), _ -> false, (_, action) -> action.run(key, compare)));
   }
 
@@ -95,10 +95,10 @@ public final class ApiSteps {
    * Returns the steps that enable missing engines and write the collected items.
    *
    * @param changes the plan's changes that need no pause, by the keys that their items have in
-   *     {@code findings}
+   *     {@code draft}
    */
   public List<WriteStep> build(
-      Findings findings, Map<String, PlannedChange> changes, Task<OwnAccess> own)
+      PlanDraft draft, Map<String, PlannedChange> changes, Task<OperatorAccess> operator)
       throws IOException, InterruptedException {
     List<WriteStep> steps = new ArrayList<>();
     // The step that enables an engine is listed under the first change in that mount. That is the
@@ -114,11 +114,11 @@ public final class ApiSteps {
       if (change != null) {
         Probe probe =
             new ComparedItem(
-                findings.differenceOf(policy.getKey()), policy.getValue().compare(), false);
-        steps.addAll(Policies.steps(policy.getValue().namespace(), change, probe, own.run()));
+                draft.differenceOf(policy.getKey()), policy.getValue().compare(), false);
+        steps.addAll(Policies.steps(policy.getValue().namespace(), change, probe, operator.run()));
       }
     }
-    for (Source source : sources) {
+    for (ItemGroup source : sources) {
       Map<String, PlannedChange> taken = new HashMap<>();
       source
           .keys()
@@ -130,25 +130,25 @@ public final class ApiSteps {
                     source.phase(),
                     source.namespace(),
                     List.copyOf(taken.values()),
-                    writer -> write(source, taken.keySet(), findings, writer))
-                .separating(
+                    writer -> write(source, taken.keySet(), draft, writer))
+                .withSeparablePaths(
                     taken.keySet().stream()
                         .filter(source.isSeparable())
-                        .map(Findings::pathOf)
+                        .map(PlanDraft::pathOf)
                         .collect(Collectors.toSet())));
       }
     }
     return steps;
   }
 
-  private void write(Source source, Set<String> keys, Findings findings, StepWriter writer)
+  private void write(ItemGroup source, Set<String> keys, PlanDraft draft, StepWriter writer)
       throws IOException, InterruptedException {
     Optional<MissingEngine> newEngine =
-        Folders.upFrom(keys.iterator().next()).stream()
+        PathPrefixes.selfAndParents(keys.iterator().next()).stream()
             .map(missingEngines::get)
             .filter(Objects::nonNull)
             .findFirst();
-    if (newEngine.isPresent() && newEngine.get().blocks(writer)) {
+    if (newEngine.isPresent() && newEngine.get().failItemsIfNotEnabled(writer)) {
       return;
     }
     Set<String> open = new ConcurrentSkipListSet<>(keys);
@@ -157,9 +157,9 @@ public final class ApiSteps {
         .forEach(
             writer,
             (key, compare) -> {
-              if (open.remove(key) && writer.includes(Findings.pathOf(key))) {
-                new ComparedItem(findings.differenceOf(key), compare, newEngine.isPresent())
-                    .write(Findings.pathOf(key), writer);
+              if (open.remove(key) && writer.includes(PlanDraft.pathOf(key))) {
+                new ComparedItem(draft.differenceOf(key), compare, newEngine.isPresent())
+                    .write(PlanDraft.pathOf(key), writer);
               }
             });
   }

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** An item that is written only if it still differs from the snapshot as it did in the plan. */
@@ -38,20 +38,20 @@ final class ComparedItem implements Probe {
   }
 
   @Override
-  public Reading read() throws IOException, InterruptedException {
+  public ItemState read() throws IOException, InterruptedException {
     LiveComparison now = compare.run();
     last = now.difference();
     if (last.state() == Difference.State.SAME) {
       return DONE;
     }
-    if (expected.map(last::isAsIn).orElse(last.state() == Difference.State.MISSING)) {
+    if (expected.map(last::matchesPlanned).orElse(last.state() == Difference.State.MISSING)) {
       expected = Optional.of(last);
       return new Pending(now.write());
     }
     String fields = last.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", "));
     return fields.isEmpty()
         ? CHANGED
-        : new Changed("It differs in %s.".formatted(Printable.line(fields)));
+        : new Changed("It differs in %s.".formatted(Printable.escapeLine(fields)));
   }
 
   void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
@@ -60,17 +60,17 @@ final class ComparedItem implements Probe {
       // drop the omissions that the last comparison reports for it.
       List<Note> notes =
           new ArrayList<>(
-              last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.lost());
-      notes.removeAll(planned.lost());
+              last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.omissions());
+      notes.removeAll(planned.omissions());
       notes.addAll(last.remarks());
-      writer.omitted(path, notes);
+      writer.reportOmissions(path, notes);
     } else if (planned.state() == Difference.State.MISSING
         && last.state() != Difference.State.MISSING) {
-      writer.ifPartlyWritten(path, Problem.RETRY_WITH_OVERWRITE.note());
+      writer.setAdviceIfPartlyWritten(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !last.fields().isEmpty()) {
       // A second run would take the new engine's default settings for somebody's changes and keep
       // them, so suggest --overwrite.
-      writer.ifUnfinished(path, Problem.RETRY_WITH_OVERWRITE.note());
+      writer.setAdviceIfUnfinished(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     }
   }
 }

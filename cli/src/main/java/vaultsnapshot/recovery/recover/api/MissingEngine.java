@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -70,12 +70,12 @@ final class MissingEngine {
   }
 
   private JsonObject options() {
-    return Json.objectOrEmpty(stored.description(), "options");
+    return Json.objectOrEmpty(stored.tableEntry(), "options");
   }
 
   private Stream<String> flags() {
     return Stream.of("local", "seal_wrap", "external_entropy_access")
-        .filter(name -> Json.flag(stored.description(), name).orElse(false));
+        .filter(name -> Json.flag(stored.tableEntry(), name).orElse(false));
   }
 
   WriteStep step(PlannedChange change) {
@@ -91,11 +91,11 @@ final class MissingEngine {
    * Returns whether this run failed to enable the engine, and if so, marks the step's remaining
    * items as failed. They mustn't be written, because somebody else's engine may be at that path.
    */
-  boolean blocks(StepWriter writer) {
-    return !isEnabled && writer.isBlockedBy(listedAt.orElseThrow());
+  boolean failItemsIfNotEnabled(StepWriter writer) {
+    return !isEnabled && writer.failRestIfBlockedBy(listedAt.orElseThrow());
   }
 
-  private Probe.Reading read() throws IOException, InterruptedException {
+  private Probe.ItemState read() throws IOException, InterruptedException {
     if (!isMounted()) {
       return new Probe.Pending(this::enable);
     }
@@ -104,7 +104,8 @@ final class MissingEngine {
     }
     // A new KV v2 engine refuses all requests for a moment, so wait until it responds.
     if (live.isVersioned()
-        && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
+        && !PollingClock.REAL_TIME.pollUntil(
+            UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
       // The engine still isn't ready. Send the request once more, so that it throws with Vault's
       // error message.
       live.read("config");
@@ -127,7 +128,7 @@ final class MissingEngine {
     JsonObject body =
         Json.of(
             "type", stored.type(),
-            "description", Json.text(stored.description(), "description").orElse(""),
+            "description", Json.text(stored.tableEntry(), "description").orElse(""),
             "options", options(),
             "config", stored.settings());
     flags().forEach(flag -> body.addProperty(flag, true));
@@ -144,6 +145,6 @@ final class MissingEngine {
       throw failure;
     }
     // Wait until the mount is visible, because an OpenBao standby learns of it a moment later.
-    Polling.REAL_TIME.until(UPGRADE_LIMIT, this::isMounted);
+    PollingClock.REAL_TIME.pollUntil(UPGRADE_LIMIT, this::isMounted);
   }
 }

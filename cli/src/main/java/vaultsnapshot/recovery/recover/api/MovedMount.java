@@ -7,7 +7,7 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -40,28 +40,31 @@ final class MovedMount {
     }
     FullPath from = new FullPath(live.fullPath());
     if (request.overwrite() && mounts.atPathOf(mount).isPresent()) {
-      return LiveComparison.of(Difference.because(Problem.MOUNT_PATH_TAKEN.about(from)));
+      return LiveComparison.of(
+          Difference.notWrittenBecause(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(from)));
     }
-    if (request.overwrite() && hasIssuedOwnToken(live)) {
+    if (request.overwrite() && hasIssuedOperatorToken(live)) {
       return LiveComparison.of(
           Difference.of(
               State.FINAL,
-              List.of(Problem.TOKEN_LOSES_MOUNT.about(from), Problem.NEEDS_OTHER_TOKEN.note())));
+              List.of(
+                  ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(from),
+                  ItemProblem.NEEDS_OTHER_TOKEN.note())));
     }
     return new LiveComparison(
         Difference.of(
                 State.LOSES_VALUE,
-                List.of(SideEffect.MOVES_MOUNT.about(from), SideEffect.REVOKES_LEASES.note()))
-            .writing(List.of(from))
-            .seeing(from),
+                List.of(SideEffect.MOVES_MOUNT.noteAbout(from), SideEffect.REVOKES_LEASES.note()))
+            .withWrittenPaths(List.of(from))
+            .withLiveValuesHashed(from),
         () -> Remount.move(live, mount));
   }
 
-  private boolean hasIssuedOwnToken(LiveMount live) throws IOException, InterruptedException {
+  private boolean hasIssuedOperatorToken(LiveMount live) throws IOException, InterruptedException {
     if (!mount.entry().isAuthMethod()) {
       return false;
     }
-    TokenStatus token = request.api().ownToken();
+    TokenStatus token = request.api().lookUpToken();
     return FullPath.of(token.namespace(), token.path()).text().startsWith(live.fullPath());
   }
 }

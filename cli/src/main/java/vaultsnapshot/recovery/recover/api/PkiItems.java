@@ -11,19 +11,19 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.compare.ApiLimits;
 import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.OneWaySettings;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 
 /**
  * The items of a PKI engine in a snapshot, in the order in which they are written: issuers, keys
@@ -43,8 +43,8 @@ public final class PkiItems implements ApiItems {
    * Creates the items of one PKI engine.
    *
    * @param records the engine's storage records in the snapshot that match {@link #RECORDS}
-   * @param wants tests whether to read the item with a given name, as {@link ApiItemSource#wants}
-   *     does
+   * @param wants tests whether to read the item with a given name, as {@link
+   *     ApiItemSource#recordAndTestWanted} does
    * @param selects tests whether this run tries to recover the item with a given name, as {@link
    *     ApiItemSource#selects} does
    * @param oldPath the engine's path in the snapshot
@@ -52,7 +52,7 @@ public final class PkiItems implements ApiItems {
   PkiItems(
       Map<String, JsonObject> records,
       LiveMount live,
-      Products products,
+      SourceAndTargetProducts products,
       Predicate<String> wants,
       Predicate<String> selects,
       FullPath oldPath)
@@ -65,16 +65,16 @@ public final class PkiItems implements ApiItems {
   }
 
   public static PkiItems of(ApiItemSource source) throws IOException, InterruptedException {
-    String typed = source.typedNames().getFirst();
+    String typed = source.requestedNames().getFirst();
     if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
       throw new ExplainedException(
           "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
     return new PkiItems(
-        source.home().entries(source.mount.entry(), RECORDS),
+        source.namespace().readEntries(source.mount.entry(), RECORDS),
         source.live,
         source.products(),
-        name -> source.wants(name) && !isImplied(name, source),
+        name -> source.recordAndTestWanted(name) && !isImplied(name, source),
         source::selects,
         source.mount.path());
   }
@@ -84,7 +84,7 @@ public final class PkiItems implements ApiItems {
    * engine that this run enables, importing the default issuer also makes it the default.
    */
   private static boolean isImplied(String name, ApiItemSource source) {
-    return name.equals(CertificateAuthorities.DEFAULTS)
+    return name.equals(CertificateAuthorities.ISSUERS_CONFIG_PATH)
         && !source.live.exists()
         && !source.isNamed(name);
   }
@@ -93,11 +93,11 @@ public final class PkiItems implements ApiItems {
    * Returns the records whose storage keys start with a prefix, keyed by the rest of the storage
    * key.
    */
-  static Map<String, JsonObject> inFolder(Map<String, JsonObject> records, String folder) {
+  static Map<String, JsonObject> underPrefix(Map<String, JsonObject> records, String prefix) {
     Map<String, JsonObject> found = new TreeMap<>();
     records.forEach((name, record) -> {
-      if (name.startsWith(folder)) {
-        found.put(name.substring(folder.length()), record);
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), record);
       }
     });
     return found;
@@ -106,7 +106,7 @@ public final class PkiItems implements ApiItems {
   @Override
   public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
     List<ApiItem> items = new ArrayList<>(authorities.read());
-    inFolder(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
+    underPrefix(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
     for (ApiItem item : items) {
       if (wants.test(item.name())) {
         authorities.requireImportable(item.name());
@@ -127,7 +127,9 @@ public final class PkiItems implements ApiItems {
       JsonObject wanted = PkiComparer.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
       ApiItem item = PkiComparer.settingsItem(live, names.getKey(), wanted);
       items.add(
-          names.getKey().equals(ApiLimits.PKI_ADDRESSES) ? keepingAddresses(item, wanted) : item);
+          names.getKey().equals(OneWaySettings.PKI_ADDRESSES)
+              ? keepingAddresses(item, wanted)
+              : item);
     }
     return items;
   }
@@ -143,22 +145,22 @@ public final class PkiItems implements ApiItems {
           JsonObject current = live.read(target).orElse(Json.of());
           JsonObject possible = wanted.deepCopy();
           List<Note> problems = new ArrayList<>();
-          for (String field : ApiLimits.toUnset(wanted, current)) {
+          for (String field : OneWaySettings.urlFieldsToUnset(wanted, current)) {
             possible.add(field, current.get(field));
-            problems.add(Problem.NEEDS_EXACT.note(field));
+            problems.add(ItemProblem.NEEDS_EXACT.note(field));
           }
           LiveComparison comparison =
-              new JsonItem(possible, Fields.ofApi())
+              new JsonItem(possible, FieldRules.ofApi())
                   .asSettings(item.name(), live)
                   .comparer()
                   .compare(target);
-          return comparison.with(comparison.difference().failing(problems));
+          return comparison.with(comparison.difference().withProblems(problems));
         },
-        item.inNewEngine());
+        item.differenceInNewEngine());
   }
 
   @Override
-  public Optional<Notice> lostWithEngine() {
-    return Optional.of(Notice.WITHOUT_PKI_HISTORY);
+  public Optional<PlanNotice> noticeIfEngineIsGone() {
+    return Optional.of(PlanNotice.WITHOUT_PKI_HISTORY);
   }
 }

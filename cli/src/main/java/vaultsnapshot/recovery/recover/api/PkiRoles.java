@@ -14,16 +14,16 @@ import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
 final class PkiRoles {
 
   private final LiveMount live;
-  private final Products products;
+  private final SourceAndTargetProducts products;
   private final CertificateAuthorities authorities;
 
-  PkiRoles(LiveMount live, Products products, CertificateAuthorities authorities) {
+  PkiRoles(LiveMount live, SourceAndTargetProducts products, CertificateAuthorities authorities) {
     this.live = live;
     this.products = products;
     this.authorities = authorities;
@@ -36,8 +36,8 @@ final class PkiRoles {
             "roles/" + name,
             target -> compare(target, role),
             () -> authorities.whenMissing(reference))
-        .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, stored))
-        .losing(() -> authorities.lostCa(reference));
+        .withOmissions(() -> products.lostOptions(ProductOptions.PKI_ROLE, stored))
+        .withOmissions(() -> authorities.issuerWarningsFor(reference));
   }
 
   private LiveComparison compare(String target, JsonObject role)

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.write.api.JsonItem;
 
@@ -125,26 +125,27 @@ record StoredIssuer(
   }
 
   /** Returns the issuer's settings, with the rules for comparing them with the API's response. */
-  JsonItem asApiItem(JsonObject entry, boolean forOpenBao) {
+  JsonItem asJsonItem(JsonObject entry, boolean forOpenBao) {
     JsonObject settings = settings(entry, forOpenBao);
-    Fields fields =
-        Fields.ofApi()
-            .ignores("issuer_id key_id certificate ca_chain manual_chain")
-            .ignores("revoked revocation_time revocation_time_rfc3339");
+    FieldRules rules =
+        FieldRules.ofApi()
+            .ignore("issuer_id key_id certificate ca_chain manual_chain")
+            .ignore("revoked revocation_time revocation_time_rfc3339");
     // Don't compare the settings that the request leaves out, because the server chooses their
     // values. They are either unset in the snapshot, or have a value that the server doesn't
     // support.
     Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
         .filter(name -> !settings.has(name))
-        .forEach(fields::ignores);
-    return new JsonItem(settings, fields).omitting(List.of("enable_aia_url_templating"));
+        .forEach(rules::ignore);
+    return new JsonItem(settings, rules)
+        .withFieldsAbsentWhenUnset(List.of("enable_aia_url_templating"));
   }
 
   /**
    * Returns the notes about the issuer's stored fields and values that are lost, because {@link
    * #settings} can't express them.
    */
-  List<Note> lost(JsonObject entry, boolean forOpenBao) {
+  List<Note> omissions(JsonObject entry, boolean forOpenBao) {
     List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));
     Set<String> knownUrls = new HashSet<>(URLS);
     knownUrls.add("enable_templating");
@@ -158,9 +159,9 @@ record StoredIssuer(
     if (usage.orElse(0L) >= 2L * Collections.max(USAGES.keySet())) {
       lost.add("usage");
     }
-    List<Note> notes = new ArrayList<>(Omission.UNSUPPORTED_FIELDS.ifAny(lost));
+    List<Note> notes = new ArrayList<>(IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(lost));
     if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
-      notes.add(Omission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
+      notes.add(IntendedOmission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     }
     return notes;
   }

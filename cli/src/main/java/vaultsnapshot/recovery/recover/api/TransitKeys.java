@@ -8,13 +8,13 @@ import vaultsnapshot.recovery.compare.Dependencies;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 import vaultsnapshot.recovery.write.api.TransitComparer;
 
 /** The keys of a transit engine, with all their versions. */
@@ -22,7 +22,7 @@ final class TransitKeys implements ApiItems {
 
   private final ApiItemSource source;
 
-  private final Products products;
+  private final SourceAndTargetProducts products;
 
   TransitKeys(ApiItemSource source) throws IOException, InterruptedException {
     this.source = source;
@@ -32,17 +32,17 @@ final class TransitKeys implements ApiItems {
 
   @Override
   public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
-    new TransitBackups(source.home(), source.mount.entry())
+    new TransitBackups(source.namespace(), source.mount.entry())
         .readFor(
             products.toOpenBao(),
             (key, backup) -> {
-              if (source.wants("keys/" + key)) {
+              if (source.recordAndTestWanted("keys/" + key)) {
                 receiver.accept(
                     new ApiItem(
                             "keys/" + key,
                             target -> compare(target, backup.read()),
                             () -> TransitComparer.MISSING)
-                        .losing(() ->
+                        .withOmissions(() ->
                             products.lostOptions(
                                 ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read()))));
               }
@@ -52,17 +52,20 @@ final class TransitKeys implements ApiItems {
   private LiveComparison compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
     LiveComparison key = TransitComparer.compare(source.live, target, backup);
-    if (key.difference().remarks().contains(Problem.DIFFERENT_KEY.note())
+    if (key.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
         && !source.live.uuid().equals(source.mount.uuid())) {
       key =
-          LiveComparison.of(Difference.because(Problem.DIFFERENT_KEY.note(Problem.IN_OTHER_MOUNT)));
+          LiveComparison.of(
+              Difference.notWrittenBecause(
+                  ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT)));
     }
     Set<String> needed = Dependencies.ofKey(source.mount, TransitComparer.policyOf(backup));
-    return new LiveComparison(key.difference(), ReferenceChange.NONE.needing(needed), key.write());
+    return new LiveComparison(
+        key.difference(), ReferenceChange.NONE.withDependencies(needed), key.write());
   }
 
   @Override
-  public Optional<Notice> lostWithEngine() {
-    return Optional.of(Notice.WITHOUT_WRAPPING_KEY);
+  public Optional<PlanNotice> noticeIfEngineIsGone() {
+    return Optional.of(PlanNotice.WITHOUT_WRAPPING_KEY);
   }
 }

@@ -16,21 +16,21 @@ import vaultsnapshot.recovery.compare.Difference.Mark;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.Ids;
 import vaultsnapshot.recovery.compare.ReferenceChange;
-import vaultsnapshot.recovery.merge.Leftover;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
-import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
-import vaultsnapshot.recovery.write.IdentityRemarks;
 
 /**
  * Turns the result of merging entities and groups into decisions, one for each entry of the plan.
@@ -39,16 +39,16 @@ final class IdentityDecisions {
 
   private final RecoveryRequest request;
   private final FullPath mount;
-  private final IdentityRemarks remarks;
-  private final Findings findings;
+  private final IdentityDifferences remarks;
+  private final PlanDraft draft;
   private final Outcome outcome;
   private final Outcome withOverwrite;
-  private final Map<String, List<Revert.EntityOrGroup>> overwriteWrites;
-  private final Map<String, List<Leftover>> notesById;
+  private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
+  private final Map<String, List<UnrevertedChange>> notesById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
 
   /** The writes of this run that no plan entry describes yet, by entity or group ID. */
-  private final Map<String, List<Revert.EntityOrGroup>> unlistedWrites;
+  private final Map<String, List<WantedWrite.EntityOrGroup>> unlistedWrites;
 
   private final Map<String, Set<String>> idsByEntry = new TreeMap<>();
 
@@ -62,27 +62,27 @@ final class IdentityDecisions {
   IdentityDecisions(
       RecoveryRequest request,
       FullPath mount,
-      IdentityRemarks remarks,
-      Findings findings,
+      IdentityDifferences remarks,
+      PlanDraft draft,
       Outcome outcome,
       Outcome withOverwrite) {
     this.request = request;
     this.mount = mount;
     this.remarks = remarks;
-    this.findings = findings;
+    this.draft = draft;
     this.outcome = outcome;
     this.withOverwrite = withOverwrite;
     this.overwriteWrites = withOverwrite.merged().writesByOriginal();
     this.notesById =
-        outcome.merged().merge().leftovers().stream()
+        outcome.merged().mergeResult().unreverted().stream()
             .collect(Collectors.groupingBy(note -> note.item().id()));
     this.cyclicSubgroups = findCyclicSubgroups();
     this.unlistedWrites = outcome.merged().writesByOriginal();
   }
 
   /**
-   * Adds a decision for each requested entity and group to the findings. Returns the IDs of the
-   * entities and groups that each decision covers, by the decision's key in the findings. Call this
+   * Adds a decision for each requested entity and group to the draft. Returns the IDs of the
+   * entities and groups that each decision covers, by the decision's key in the draft. Call this
    * only once, because it consumes the writes.
    *
    * @param wanted the requested entities and groups from the snapshot, by their paths including the
@@ -96,13 +96,13 @@ final class IdentityDecisions {
 
   private void decideRequested(String path, Identity original) {
     String id = outcome.merged().idOf(original);
-    List<Revert.EntityOrGroup> own = unlistedWrites.getOrDefault(id, List.of());
+    List<WantedWrite.EntityOrGroup> own = unlistedWrites.getOrDefault(id, List.of());
     Optional<Identity> current = outcome.before().get(id);
     boolean exists = current.isPresent();
-    boolean isNamed = request.selection().names(path);
+    boolean isNamed = request.selection().hasExactPath(path);
     boolean isLocalAlias = !path.endsWith(original.path());
 
-    Leftover conflict = withOverwrite.blocked().get(original.id());
+    UnrevertedChange conflict = withOverwrite.blocked().get(original.id());
     boolean isWritten = !own.isEmpty() && (request.overwrite() || !exists || isLocalAlias);
     Difference difference;
     if (conflict != null && (own.isEmpty() || exists)) {
@@ -112,7 +112,7 @@ final class IdentityDecisions {
       difference = describe(original, own, outcome, replaces ? State.LOSES_VALUE : State.MISSING);
       unlistedWrites.remove(id);
     } else if (isLocalAlias && withOverwrite.merged().resultOf(original).isEmpty()) {
-      difference = Difference.because(Problem.ENTITY_MISSING.note());
+      difference = Difference.notWrittenBecause(ItemProblem.ENTITY_MISSING.note());
     } else {
       difference = describeWhatOverwriteWouldDo(original);
     }
@@ -120,12 +120,12 @@ final class IdentityDecisions {
     difference = withLostIds(difference, original);
     difference = withNotes(difference, notesById.getOrDefault(id, List.of()));
     difference = withCyclicSubgroups(difference, current.orElse(original));
-    findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
+    draft.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
     idsByEntry.put(path, idsOf(id, own));
   }
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
-    List<Revert.EntityOrGroup> writes =
+    List<WantedWrite.EntityOrGroup> writes =
         overwriteWrites.getOrDefault(withOverwrite.merged().idOf(original), List.of());
     return describe(original, writes, withOverwrite, State.LOSES_VALUE);
   }
@@ -140,21 +140,20 @@ final class IdentityDecisions {
     wanted
         .values()
         .forEach(original -> overwriteWrites.remove(withOverwrite.merged().idOf(original)));
-    for (List<Revert.EntityOrGroup> writes :
+    for (List<WantedWrite.EntityOrGroup> writes :
         (request.overwrite() ? unlistedWrites : overwriteWrites).values()) {
-      Revert.EntityOrGroup write = writes.getFirst();
+      WantedWrite.EntityOrGroup write = writes.getFirst();
       if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path = write.item().path().text();
-        String entry = wanted.containsKey(path) ? path + Findings.TWIN : path;
-        Difference difference = remarks.of(write).writing(List.of(write.currentPath()));
-        findings.add(
-            entry, Decision.of(difference, false, request.overwrite()), referencesOf(writes));
+        String entry = wanted.containsKey(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
+        Difference difference = remarks.of(write).withWrittenPaths(List.of(write.currentPath()));
+        draft.add(entry, Decision.of(difference, false, request.overwrite()), referencesOf(writes));
         idsByEntry.put(entry, idsOf(write.item().id(), writes));
       }
     }
   }
 
-  private static Set<String> idsOf(String id, List<Revert.EntityOrGroup> writes) {
+  private static Set<String> idsOf(String id, List<WantedWrite.EntityOrGroup> writes) {
     return Stream.concat(Stream.of(id), writes.stream().map(write -> write.item().id()))
         .collect(Collectors.toSet());
   }
@@ -167,30 +166,30 @@ final class IdentityDecisions {
    *     replaces
    */
   private Difference describe(
-      Identity original, List<Revert.EntityOrGroup> writes, Outcome merge, State state) {
-    boolean keepsIds = merge.scope().givesOldIds();
+      Identity original, List<WantedWrite.EntityOrGroup> writes, Outcome merge, State state) {
+    boolean keepsIds = merge.options().keepsOriginalIds();
     Difference difference = Difference.SAME;
-    for (Revert.EntityOrGroup write : writes) {
-      if (write.expected().isEmpty()) {
+    for (WantedWrite.EntityOrGroup write : writes) {
+      if (write.current().isEmpty()) {
         difference =
-            difference.plus(
+            difference.withRemarks(
                 state, List.of((keepsIds ? SideEffect.ORIGINAL_ID : SideEffect.NEW_ID).note()));
       }
       Difference part = remarks.of(write);
       difference =
           difference
-              .changing(state, part.fields())
-              .plus(
+              .withFields(state, part.fields())
+              .withRemarks(
                   state,
                   keepsIds || write.wanted().isPresent()
                       ? part.remarks()
-                      : List.of(SideEffect.TAKES_ALIAS.note(write.expected().orElseThrow().name())))
-              .plus(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
-              .replacing(
+                      : List.of(SideEffect.TAKES_ALIAS.note(write.current().orElseThrow().name())))
+              .withRemarks(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
+              .withDiffFromReplacedItem(
                   keepsIds
                       ? remarks.ofReplacement(write, merge.merged().afterwards())
                       : Optional.empty())
-              .seeing(part.seen());
+              .withLiveValuesHashed(part.liveValuesHash());
     }
     List<Identity> groups =
         merge
@@ -200,24 +199,27 @@ final class IdentityDecisions {
             .orElse(List.of());
     List<Note> joined =
         (original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
-            .ifAny(groups.stream().map(Identity::name).sorted().toList());
+            .noteIfAny(groups.stream().map(Identity::name).sorted().toList());
     difference =
-        difference.plus(state, joined).seeing(joined).writing(writtenPaths(writes, groups, merge));
+        difference
+            .withRemarks(state, joined)
+            .withLiveValuesHashed(joined)
+            .withWrittenPaths(writtenPaths(writes, groups, merge));
     if (merge.replacesNamesakeOf(original)) {
-      return difference.createdAgain();
+      return difference.asRecreated();
     }
     return !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause)
-        ? difference.marked(Mark.NEW_ID)
+        ? difference.withMark(Mark.NEW_ID)
         : difference;
   }
 
   /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
   private List<FullPath> writtenPaths(
-      List<Revert.EntityOrGroup> own, List<Identity> groups, Outcome merge) {
-    Stream<Revert.EntityOrGroup> writes =
+      List<WantedWrite.EntityOrGroup> own, List<Identity> groups, Outcome merge) {
+    Stream<WantedWrite.EntityOrGroup> writes =
         own.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
     return Stream.concat(
-            writes.map(Revert.EntityOrGroup::currentPath),
+            writes.map(WantedWrite.EntityOrGroup::currentPath),
             groups.stream()
                 .map(group -> mount.resolve(merge.before().get(group.id()).orElse(group).path())))
         .toList();
@@ -229,8 +231,8 @@ final class IdentityDecisions {
    */
   private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
     return Stream.of(outcome, withOverwrite)
-        .flatMap(each -> each.merged().merge().leftovers().stream())
-        .filter(leftover -> leftover.reason() == MergeSkipReason.CYCLE)
+        .flatMap(each -> each.merged().mergeResult().unreverted().stream())
+        .filter(unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.CYCLE)
         .filter(cycle -> !withOverwrite.blocked().containsKey(cycle.item().id()))
         .collect(
             Collectors.groupingBy(
@@ -244,90 +246,97 @@ final class IdentityDecisions {
    * recover them. Only a pause can, because the API can't write them.
    */
   private Difference withLostIds(Difference difference, Identity original) {
-    boolean byName = outcome.scope().trustsNames();
-    if (withOverwrite.merged().copies().containsKey(original.id())) {
+    boolean byName = outcome.options().matchesByName();
+    if (withOverwrite.merged().recreatedIds().containsKey(original.id())) {
 
-      Difference ofCopy =
+      Difference ofRecreated =
           difference
-              .createdAgain()
-              .losing(
-                  List.of((byName ? Omission.ID_IN_OTHER_CLUSTER : Omission.ID_OF_COPY).note()));
-      return request.overwrite() && !byName ? ofCopy.marked(Mark.NEW_ID) : ofCopy;
+              .asRecreated()
+              .withOmissions(
+                  List.of(
+                      (byName ? IntendedOmission.ID_IN_OTHER_CLUSTER : IntendedOmission.ID_OF_COPY)
+                          .note()));
+      return request.overwrite() && !byName ? ofRecreated.withMark(Mark.NEW_ID) : ofRecreated;
     }
     List<Note> lost = new ArrayList<>();
     // In a pause, report lost MFA secrets only without --overwrite. With that option, the merge
     // itself reports the secrets that it leaves unchanged.
     boolean leavesMfaSecrets =
-        outcome.scope().givesOldIds()
+        outcome.options().keepsOriginalIds()
             ? (!request.overwrite()
                 && outcome
                     .before()
                     .get(original.id())
-                    .filter(original::hasLostMfaSecretsIn)
+                    .filter(original::hasMfaSecretsMissingFrom)
                     .isPresent())
             : !original.mfaMethods().isEmpty();
     if (leavesMfaSecrets) {
-      lost.add(Omission.MFA_SECRETS.note());
+      lost.add(IntendedOmission.MFA_SECRETS.note());
     }
-    if (!outcome.scope().givesOldIds()
+    if (!outcome.options().keepsOriginalIds()
         && outcome
             .before()
             .get(original.id())
-            .filter(now -> Identity.hasOtherAliasIds(original.asItem(), now.asItem()))
+            .filter(
+                now -> Identity.hasOtherAliasIds(original.toDetachedPart(), now.toDetachedPart()))
             .isPresent()) {
-      lost.add(Omission.ALIAS_IDS.note());
+      lost.add(IntendedOmission.ALIAS_IDS.note());
     }
-    return difference.losing(lost);
+    return difference.withOmissions(lost);
   }
 
   /**
    * Adds notes about the memberships and aliases that aren't recovered, and about the memberships
    * that go to a recreated entity or group instead of the deleted original.
    */
-  private Difference withNotes(Difference difference, List<Leftover> notes) {
+  private Difference withNotes(Difference difference, List<UnrevertedChange> notes) {
     List<Note> lost = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
-    List<Note> copies = new ArrayList<>();
-    for (Leftover note : notes) {
+    List<Note> recreatedIds = new ArrayList<>();
+    for (UnrevertedChange note : notes) {
       switch (note.reason()) {
         case LINK_TO_NAMESAKE -> problems.add(note.asNote());
         case LINKED_TO_COPY ->
-            copies.add(
-                outcome.scope().trustsNames()
-                    ? SideEffect.MATCHED_BY_NAME.about(note.asNote().paths())
+            recreatedIds.add(
+                outcome.options().matchesByName()
+                    ? SideEffect.MATCHED_BY_NAME.noteAbout(note.asNote().paths())
                     : note.asNote());
         default -> lost.add(note.asNote());
       }
     }
-    return difference.plus(State.LOSES_VALUE, copies).losing(lost).failing(problems);
+    return difference
+        .withRemarks(State.LOSES_VALUE, recreatedIds)
+        .withOmissions(lost)
+        .withProblems(problems);
   }
 
   private Difference withCyclicSubgroups(Difference difference, Identity group) {
     Set<FullPath> cyclic = cyclicSubgroups.get(mount.resolve(group.path()));
     return cyclic == null
         ? difference
-        : difference.losing(List.of(Omission.CYCLIC_SUBGROUPS.about(cyclic)));
+        : difference.withOmissions(List.of(IntendedOmission.CYCLIC_SUBGROUPS.noteAbout(cyclic)));
   }
 
-  private Difference describeConflict(Leftover conflict, boolean isNamed, boolean exists) {
+  private Difference describeConflict(UnrevertedChange conflict, boolean isNamed, boolean exists) {
     // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
     boolean mayStay = !isNamed && !request.overwrite() && (exists || isRecreated);
     State state = mayStay ? State.LOSES_VALUE : State.FINAL;
-    Problem problem =
+    ItemProblem problem =
         switch (conflict.reason()) {
-          case CREATED_AGAIN -> Problem.IDENTITY_RECREATED;
-          case NAME_TAKEN -> Problem.NAME_IN_USE;
-          case ALIAS_TAKEN -> Problem.ALIAS_IN_USE;
-          default -> Problem.GROUP_CYCLE;
+          case CREATED_AGAIN -> ItemProblem.IDENTITY_RECREATED;
+          case NAME_TAKEN -> ItemProblem.NAME_IN_USE;
+          case ALIAS_TAKEN -> ItemProblem.ALIAS_IN_USE;
+          default -> ItemProblem.GROUP_CYCLE;
         };
-    Difference difference = Difference.of(state, List.of(problem.about(conflict.asNote().paths())));
-    return isRecreated && request.overwrite() ? difference.marked(Mark.NEW_ID) : difference;
+    Difference difference =
+        Difference.of(state, List.of(problem.noteAbout(conflict.asNote().paths())));
+    return isRecreated && request.overwrite() ? difference.withMark(Mark.NEW_ID) : difference;
   }
 
-  private ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
-    return outcome.scope().givesOldIds()
+  private ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {
+    return outcome.options().keepsOriginalIds()
         ? IdentityRecords.referencesOf(writes)
         : referencesOfAliases(writes);
   }
@@ -336,12 +345,14 @@ final class IdentityDecisions {
    * Returns the references that the aliases gain and lose through these writes. Writes through the
    * API neither bring back nor remove IDs, so only an alias can have a broken reference.
    */
-  private static ReferenceChange referencesOfAliases(List<Revert.EntityOrGroup> writes) {
+  private static ReferenceChange referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
     Set<String> now = new HashSet<>();
     Set<String> afterwards = new HashSet<>();
-    for (Revert.EntityOrGroup write : writes) {
-      write.expected().ifPresent(each -> now.addAll(Ids.in(each.fields().get("aliases"))));
-      write.wanted().ifPresent(each -> afterwards.addAll(Ids.in(each.fields().get("aliases"))));
+    for (WantedWrite.EntityOrGroup write : writes) {
+      write.current().ifPresent(each -> now.addAll(Ids.referencedBy(each.fields().get("aliases"))));
+      write
+          .wanted()
+          .ifPresent(each -> afterwards.addAll(Ids.referencedBy(each.fields().get("aliases"))));
     }
     return ReferenceChange.between(now, afterwards);
   }

@@ -8,52 +8,52 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.IdentityRecords;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
 import vaultsnapshot.vault.DataApi;
 
 /**
  * The planned writes to the entities and groups of one namespace.
  *
- * @param lines the IDs of the entities and groups that each decision covers, by the decision's key
- *     in the findings
+ * @param idsByEntry the IDs of the entities and groups that each decision covers, by the decision's
+ *     key in the draft
  * @param fresh a fresh snapshot of the running cluster; empty if the writes can't be made in a
  *     pause
  */
 public record PlannedIdentities(
     NamespacedMount mount,
     IdentityStore current,
-    List<Revert.EntityOrGroup> writes,
-    Map<String, Set<String>> lines,
+    List<WantedWrite.EntityOrGroup> writes,
+    Map<String, Set<String>> idsByEntry,
     Optional<SnapshotMounts> fresh) {
 
   public boolean needsPause() {
     return writes.stream().anyMatch(IdentityRecords::needsPause);
   }
 
-  public boolean isInPause(Findings findings) {
-    return lines.keySet().stream().anyMatch(findings::isInPause);
+  public boolean isAssignedToPause(PlanDraft draft) {
+    return idsByEntry.keySet().stream().anyMatch(draft::isAssignedToPause);
   }
 
   /** Assigns the writes to the pause instead of the API, unless they can't be made in a pause. */
-  public void putInPause(Findings findings, SnapshotMounts older) throws IOException {
-    if (fresh.isEmpty() || isInPause(findings)) {
+  public void assignToPause(PlanDraft draft, SnapshotMounts older) throws IOException {
+    if (fresh.isEmpty() || isAssignedToPause(draft)) {
       return;
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first plan entry that writes something.
     IdentityRecords records = new IdentityRecords(older, fresh.get(), List.copyOf(writes), true);
     PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
-    for (String key : lines.keySet().stream().filter(findings::writes).toList()) {
-      findings.putInPause(key, content, true);
+    for (String key : idsByEntry.keySet().stream().filter(draft::writes).toList()) {
+      draft.assignToPause(key, content, true);
       content = PauseContent.NOTHING;
     }
   }
@@ -61,18 +61,25 @@ public record PlannedIdentities(
   /**
    * Returns the steps that write the entities and groups through the API.
    *
-   * @param changes the plan's changes, by the keys of their decisions in the findings
+   * @param changes the plan's changes, by the keys of their decisions in the draft
    */
-  public List<WriteStep> steps(Map<String, PlannedChange> changes, OwnAccess own, DataApi api) {
+  public List<WriteStep> steps(
+      Map<String, PlannedChange> changes, OperatorAccess operator, DataApi api) {
     Map<String, List<PlannedChange>> byId = new HashMap<>();
-    lines.forEach((key, ids) -> {
+    idsByEntry.forEach((key, ids) -> {
       PlannedChange change = changes.get(key);
       if (change != null) {
         ids.forEach(id -> byId.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));
       }
     });
     return new IdentitySteps(
-            mount, current, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
+            mount,
+            current,
+            writes,
+            byId,
+            path -> changes.containsKey(path.text()),
+            operator,
+            () -> api)
         .build();
   }
 }

@@ -3,9 +3,9 @@ package vaultsnapshot.recovery.recover.model;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -43,12 +43,12 @@ public record Decision(Action action, Difference difference) {
   public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
     if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
       Difference refusal =
-          Difference.because(Problem.NEEDS_OVERWRITE.note())
-              .changing(Difference.State.FINAL, difference.fields());
+          Difference.notWrittenBecause(ItemProblem.NEEDS_OVERWRITE.note())
+              .withFields(Difference.State.FINAL, difference.fields());
       return new Decision(
           Action.REFUSE,
           difference.marks().contains(Difference.Mark.CREATED_AGAIN)
-              ? refusal.createdAgain()
+              ? refusal.asRecreated()
               : refusal);
     }
     boolean mayReplace = isNamed || overwrite;
@@ -81,7 +81,7 @@ public record Decision(Action action, Difference difference) {
    * Returns whether the plan tells the user that the cluster will have the snapshot's item after
    * the run. That is the case unless the item is kept or refused.
    */
-  public boolean promisesItem() {
+  public boolean willMatchSnapshot() {
     return action != Action.KEEP && action != Action.REFUSE;
   }
 
@@ -97,14 +97,16 @@ public record Decision(Action action, Difference difference) {
           List.of(
               repair,
               new Skip(
-                  path, Skip.Category.OMITTED, difference.losing(difference.remarks()).lost()));
+                  path,
+                  Skip.Category.OMITTED,
+                  difference.withOmissions(difference.remarks()).omissions()));
       case KEEP ->
           List.of(
               new Skip(
                   path,
                   Skip.Category.KEPT,
                   Stream.of(
-                          List.of(Omission.DIFFERS.note()),
+                          List.of(IntendedOmission.DIFFERS.note()),
                           difference.remarks(),
                           difference.problems())
                       .flatMap(List::stream)

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.PathPrefixes;
 
 /**
  * The requested and excluded paths of a {@code recover} run, which decide whether an item is
@@ -54,17 +54,17 @@ public final class Selection {
   /**
    * Returns whether the user requested the item by its own path, and not only by a prefix above it.
    */
-  public boolean names(String item) {
+  public boolean hasExactPath(String item) {
     return !item.endsWith("/") && byPath.containsKey(item);
   }
 
   public boolean excludes(String item) {
-    return Folders.upFrom(item).stream().anyMatch(excluded::contains);
+    return PathPrefixes.selfAndParents(item).stream().anyMatch(excluded::contains);
   }
 
   /** Returns whether a path prefix, or anything below it, is excluded. */
-  public boolean excludesPartOf(String folder) {
-    return excludes(folder) || excluded.stream().anyMatch(path -> path.startsWith(folder));
+  public boolean excludesPartOf(String prefix) {
+    return excludes(prefix) || excluded.stream().anyMatch(path -> path.startsWith(prefix));
   }
 
   /**
@@ -72,7 +72,10 @@ public final class Selection {
    * longest to shortest.
    */
   public List<WantedPath> pathsOf(String item) {
-    return Folders.upFrom(item).stream().map(byPath::get).filter(Objects::nonNull).toList();
+    return PathPrefixes.selfAndParents(item).stream()
+        .map(byPath::get)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /**
@@ -80,9 +83,9 @@ public final class Selection {
    * such as {@code secret/app} for {@code secret/app/db}.
    */
   Optional<WantedPath> lackingSlashFor(String item) {
-    return Folders.upFrom(item).stream()
+    return PathPrefixes.selfAndParents(item).stream()
         .skip(1)
-        .map(folder -> byPath.get(folder.substring(0, folder.length() - 1)))
+        .map(prefix -> byPath.get(prefix.substring(0, prefix.length() - 1)))
         .filter(Objects::nonNull)
         .findFirst();
   }

@@ -56,22 +56,22 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return new PolicyName(Objects.requireNonNullElse(policy.group(1), "")).pathIn("").text();
   }
 
-  public boolean isFolder() {
+  public boolean isPrefix() {
     return path.endsWith("/");
   }
 
   /** Returns whether the item is recovered to another path. */
-  public boolean isCopy() {
+  public boolean hasOtherTarget() {
     return !path.equals(target);
   }
 
-  public WantedPath asFolder() {
-    return isFolder() ? this : new WantedPath(path + "/", target + "/", onlyPlace);
+  public WantedPath asPrefix() {
+    return isPrefix() ? this : new WantedPath(path + "/", target + "/", onlyPlace);
   }
 
   /** Returns whether {@code part} is this path or lies below it, ignoring trailing slashes. */
   public boolean contains(WantedPath part) {
-    return part.asFolder().path.startsWith(asFolder().path);
+    return part.asPrefix().path.startsWith(asPrefix().path);
   }
 
   /**
@@ -83,7 +83,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   /** Returns whether excluding this path can narrow a recovery of the given paths. */
-  public boolean isWithin(List<WantedPath> paths) {
+  public boolean canNarrow(List<WantedPath> paths) {
     return paths.stream().anyMatch(path -> path.contains(this) || path.mayLinkTo(this));
   }
 
@@ -92,7 +92,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   /** Returns a copy with the prefix of the namespace in which the user typed the path. */
-  public WantedPath withPrefix(String prefix) {
+  public WantedPath withNamespacePrefix(String prefix) {
     return new WantedPath(prefix + path, prefix + target, onlyPlace);
   }
 
@@ -100,21 +100,21 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
    * Normalizes the part of the path after its namespace, as {@link #of} does. This has to wait
    * until the snapshot shows which leading segments are namespaces.
    */
-  public WantedPath spelledIn(String namespacePrefix) {
+  public WantedPath normalizedIn(String namespacePrefix) {
     if (onlyPlace || path.equals(namespacePrefix) || !target.startsWith(namespacePrefix)) {
       return this;
     }
     int start = namespacePrefix.length();
     return of(path.substring(start), Optional.of(target.substring(start)))
-        .withPrefix(namespacePrefix);
+        .withNamespacePrefix(namespacePrefix);
   }
 
   /**
    * Returns a copy whose path is spelled as the snapshot stores it. The target changes too, unless
    * the item is recovered to another path.
    */
-  public WantedPath storedAs(String spelling) {
-    return new WantedPath(spelling, isCopy() ? target : spelling, onlyPlace);
+  public WantedPath withSourcePath(String spelling) {
+    return new WantedPath(spelling, hasOtherTarget() ? target : spelling, onlyPlace);
   }
 
   /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */

@@ -1,7 +1,7 @@
 /**
  * The data that the planners of {@code recover} share: the user's request, and the decisions about
  * each item. Nothing here writes to Vault. Start reading at {@code RecoveryRequest}, and then at
- * {@code Findings}.
+ * {@code PlanDraft}.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.model;

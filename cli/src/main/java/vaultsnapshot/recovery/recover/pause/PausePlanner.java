@@ -17,14 +17,14 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
@@ -35,14 +35,14 @@ import vaultsnapshot.recovery.write.MountItem;
 public final class PausePlanner {
   final RecoveryRequest request;
   final SnapshotMounts older;
-  final Findings findings;
+  final PlanDraft draft;
   public final IdIndexes ids;
 
   /**
    * Tests whether the item that a storage record belongs to could also be recovered through the
    * API.
    */
-  final BiPredicate<NamespacedMount, RecordName> isWritableByApi;
+  final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
 
   private final Task<CurrentCluster> clusterReader;
   private @Nullable CurrentCluster current;
@@ -50,19 +50,19 @@ public final class PausePlanner {
   public PausePlanner(
       RecoveryRequest request,
       SnapshotMounts older,
-      Findings findings,
-      BiPredicate<NamespacedMount, RecordName> isWritableByApi,
+      PlanDraft draft,
+      BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi,
       Task<CurrentCluster> clusterReader) {
     this.request = request;
     this.older = older;
-    this.findings = findings;
+    this.draft = draft;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
     this.ids = new IdIndexes(older, this::currentMounts);
   }
 
   public boolean isWhole(NamespacedMount mount) {
-    return findings.isInPause(mount.pathText());
+    return draft.isAssignedToPause(mount.pathText());
   }
 
   /**
@@ -75,9 +75,9 @@ public final class PausePlanner {
   public void planWhole(NamespacedMount mount, boolean hasApi)
       throws IOException, InterruptedException {
     String path = mount.pathText();
-    findings.forgetFolder(path);
+    draft.removeDecisionsBelow(path);
     List<MountItem> leftOut = findExcluded(mount);
-    findings.putInPause(
+    draft.assignToPause(
         path,
         new PauseContent(
             List.of(mount),
@@ -87,18 +87,19 @@ public final class PausePlanner {
             List.of()),
         hasApi);
     if (!MountConflicts.hasNamespaceOf(mount, older, currentMounts())) {
-      findings.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
+      draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
     Difference difference = MountItem.describeMount(older, mount, leftOut);
     List<NamespacedMount> replaced =
-        MountConflicts.find(currentMounts(), mount, Set.of()).remains();
+        MountConflicts.find(currentMounts(), mount, Set.of()).replaceableMounts();
     for (NamespacedMount empty : replaced) {
       Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(empty.entry().type());
-      difference = difference.plus(State.MISSING, List.of(remark)).seeing(empty.uuid());
-      difference = empty.uuid().equals(mount.uuid()) ? difference : difference.createdAgain();
+      difference =
+          difference.withRemarks(State.MISSING, List.of(remark)).withLiveValuesHashed(empty.uuid());
+      difference = empty.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
     }
-    findings.add(path, difference, false, ids.ofMount(mount, replaced));
+    draft.add(path, difference, false, ids.changeOfWholeMount(mount, replaced));
   }
 
   private List<MountItem> findExcluded(NamespacedMount mount) throws IOException {
@@ -106,9 +107,9 @@ public final class PausePlanner {
     if (!selection.excludesPartOf(mount.pathText())) {
       return List.of();
     }
-    findings.markFound(selection, mount.pathText());
+    draft.markFound(selection, mount.pathText());
     return MountItem.allOf(older, mount).stream()
-        .filter(each -> !findings.wants(selection, each.item().path().text()))
+        .filter(each -> !draft.recordAndTestSelected(selection, each.item().path().text()))
         .toList();
   }
 
@@ -122,7 +123,7 @@ public final class PausePlanner {
         && now.byUuid(mount.uuid()).isEmpty()
         && MountConflicts.hasNamespaceOf(mount, older, now)
         && MountConflicts.find(now, mount, Set.of()).obstacles().isEmpty()
-        && !older.home(mount).isEmpty(mount.entry())) {
+        && !older.namespaceContaining(mount).isEmpty(mount.entry())) {
       planWhole(mount, true);
     }
   }

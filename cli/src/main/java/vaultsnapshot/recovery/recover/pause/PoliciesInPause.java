@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -35,29 +35,29 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
           || paths.stream().noneMatch(path -> Policies.isPolicy(namespace, path))) {
         continue;
       }
-      NamespacedMount system = fresh.system(namespace);
-      String folder = fresh.folderOf(system);
+      NamespacedMount system = fresh.systemMount(namespace);
+      String prefix = fresh.storagePrefixOf(system);
       Map<String, byte[]> current = new HashMap<>();
       fresh
           .snapshot()
-          .scan(List.of(folder + "policy/"), (key, content) -> current.put(key, content.read()));
+          .scan(List.of(prefix + "policy/"), (key, content) -> current.put(key, content.read()));
       for (Map.Entry<String, JsonObject> policy :
-          older.namespace(namespace).orElseThrow().policies().entrySet()) {
+          older.namespace(namespace).orElseThrow().readPolicies().entrySet()) {
         FullPath path = Policies.pathOf(namespace, policy.getKey());
         if (paths.contains(path)) {
           String name = "policy/" + policy.getKey();
-          Optional<byte[]> before = Optional.ofNullable(current.get(folder + name));
+          Optional<byte[]> before = Optional.ofNullable(current.get(prefix + name));
           RecordChange record =
               new RecordChange(
                   path.text(),
                   system.uuid(),
-                  folder + name,
+                  prefix + name,
                   before,
                   Optional.of(withVersion(policy.getValue(), before)));
           contents.put(
               path,
               PauseContent.of(
-                  new MergedItem(
+                  new PauseItem(
                       path.text(),
                       system,
                       name,
@@ -78,7 +78,7 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
    */
   private static byte[] withVersion(JsonObject wanted, Optional<byte[]> current) {
     current
-        .flatMap(bytes -> Json.object(new String(bytes, UTF_8)))
+        .flatMap(bytes -> Json.parseObject(new String(bytes, UTF_8)))
         .map(now -> now.get("DataVersion"))
         .ifPresent(version -> wanted.add("DataVersion", version));
     return wanted.toString().getBytes(UTF_8);

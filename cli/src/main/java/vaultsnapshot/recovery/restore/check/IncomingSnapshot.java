@@ -28,7 +28,7 @@ public sealed interface IncomingSnapshot {
       implements IncomingSnapshot {
     @Override
     public ServerVersion version() {
-      return comparison.reported(comparison.origin().newestVersion());
+      return comparison.reportedVersionOr(comparison.snapshotOrigin().newestVersion());
     }
   }
 

@@ -31,7 +31,7 @@ final class MountTableCheck {
   static Optional<TargetWarning> run(
       VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
-    if (target.openBao()) {
+    if (target.isOpenBao()) {
       // OpenBao stores each mount in its own entry, so the table's size doesn't matter.
       return Optional.empty();
     }

@@ -28,7 +28,7 @@ public final class NodeVersionCheck {
         nodes(cluster).stream()
             .flatMap(node -> Json.text(node, "version").stream())
             .filter(version -> !version.isEmpty())
-            .map(target.version()::reporting)
+            .map(target.version()::withReportedVersion)
             .distinct()
             .toList();
     return versions.stream().anyMatch(one -> versions.stream().anyMatch(one::isOlderThan))

@@ -71,7 +71,7 @@ public sealed interface TargetWarning {
   /**
    * The target of a copy has had its source's encryption keys, from a move or an earlier release.
    */
-  record HeldSourceKeys() implements TargetWarning {}
+  record OnceHadSourceKeys() implements TargetWarning {}
 
   /** One seal key opens both a copy and its source. */
   record SharedSealKey() implements TargetWarning {}

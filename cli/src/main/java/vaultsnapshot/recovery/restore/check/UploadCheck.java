@@ -9,7 +9,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -33,12 +33,12 @@ public final class UploadCheck {
    * @param heldBack how long a pause may withhold the upload's last bytes, which adds to the
    *     upload's time
    */
-  public static Optional<TargetWarning> run(VaultSession cluster, Link link, Duration heldBack)
-      throws InterruptedException {
-    if (link.uploadTime().isEmpty()) {
-      return Optional.of(new TargetWarning.UnmeasuredUpload(link.sizeBytes()));
+  public static Optional<TargetWarning> run(
+      VaultSession cluster, NetworkSpeed network, Duration heldBack) throws InterruptedException {
+    if (network.uploadTime().isEmpty()) {
+      return Optional.of(new TargetWarning.UnmeasuredUpload(network.sizeBytes()));
     }
-    Duration time = link.uploadTime().get().plus(heldBack);
+    Duration time = network.uploadTime().get().plus(heldBack);
     if (time.isZero()) {
       return Optional.empty();
     }
@@ -46,7 +46,7 @@ public final class UploadCheck {
     if (time.toMillis() <= SAFE_SHARE * timeout.orElse(DEFAULT_TIMEOUT).toMillis()) {
       return Optional.empty();
     }
-    return Optional.of(new TargetWarning.SlowUpload(link.sizeBytes(), time, timeout));
+    return Optional.of(new TargetWarning.SlowUpload(network.sizeBytes(), time, timeout));
   }
 
   /**

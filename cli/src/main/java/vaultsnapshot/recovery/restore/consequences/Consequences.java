@@ -16,17 +16,17 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * How a restore affects what it can't revert: external databases, existing ciphertexts and clients.
  * It contains no secrets.
  *
- * @param items the counts of the items that the restore reverts; empty if the snapshot wasn't
+ * @param itemChanges the counts of the items that the restore reverts; empty if the snapshot wasn't
  *     compared with the target's current data. The other components then reflect only the snapshot
  * @param mayUnsealOthers whether the snapshot has a transit key, which another Vault cluster may
  *     use for auto-unseal
  */
 public record Consequences(
-    Optional<ItemChanges> items,
-    List<AccessRow> access,
-    Rotations rotations,
+    Optional<ItemChanges> itemChanges,
+    List<AccessRow> accessChanges,
+    RevertedCredentials credentials,
     LeaseChanges leases,
-    SecretIds secretIds,
+    SecretIdChanges secretIds,
     boolean mayUnsealOthers) {
 
   /**
@@ -37,16 +37,16 @@ public record Consequences(
    */
   public static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException, InterruptedException {
-    SharedSecrets secrets = SharedSecrets.read(snapshot);
-    SecretIds secretIds = SecretIds.of(snapshot, current, now);
+    ExternallyUsedSecrets secrets = ExternallyUsedSecrets.read(snapshot);
+    SecretIdChanges secretIds = SecretIdChanges.of(snapshot, current, now);
     boolean hasTransitKey =
-        secrets.keys().values().stream().anyMatch(key -> key.source().isTransitKey());
+        secrets.keys().values().stream().anyMatch(key -> key.parsedKey().isTransitKey());
     if (current.isEmpty()) {
       return new Consequences(
           Optional.empty(),
           List.of(),
-          Rotations.in(secrets, now),
-          LeaseChanges.in(snapshot, now),
+          RevertedCredentials.fromSnapshotAlone(secrets, now),
+          LeaseChanges.fromSnapshotAlone(snapshot, now),
           secretIds,
           hasTransitKey);
     }
@@ -54,19 +54,19 @@ public record Consequences(
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
         RestoredAccess.of(snapshot, current.get(), diff, secretIds.revived()),
-        Rotations.between(secrets, SharedSecrets.read(current.get()), now),
+        RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(current.get()), now),
         LeaseChanges.between(snapshot, current.get(), now),
         secretIds,
         hasTransitKey);
   }
 
   public boolean isCompared() {
-    return items.isPresent();
+    return itemChanges.isPresent();
   }
 
   /** Returns the tokens and leases that clients may hold now, but can't use after the restore. */
-  public List<Lease> ended() {
-    return Stream.concat(leases.expiring().stream(), leases.forgotten().stream()).toList();
+  public List<Lease> endedLeases() {
+    return Stream.concat(leases.expiring().stream(), leases.orphaned().stream()).toList();
   }
 
   /**

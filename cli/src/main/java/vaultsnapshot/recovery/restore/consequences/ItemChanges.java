@@ -12,17 +12,17 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  * @param deleted the number of deleted items, including the entries inside deleted mounts
  * @param insideMounts the number of entries inside added or deleted mounts, which {@code diff}
  *     doesn't count
- * @param written the added and changed items, whose current data the restore takes away
- * @param unread the namespaces that have changed, but can't be compared because they have their own
- *     unseal keys
+ * @param addedOrChanged the added and changed items, whose current data the restore takes away
+ * @param uncomparedNamespaces the namespaces that have changed, but can't be compared because they
+ *     have their own unseal keys
  */
 public record ItemChanges(
     long added,
     long changed,
     long deleted,
     long insideMounts,
-    List<Change> written,
-    List<String> unread) {
+    List<Change> addedOrChanged,
+    List<String> uncomparedNamespaces) {
 
   /** Counts the changes in a diff from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {

@@ -25,18 +25,18 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  *
  * @param expiring the snapshot's tokens and leases that expire right after the restore, because
  *     their stored expiry time has passed or they belong to an expired token
- * @param forgotten the running cluster's tokens and leases that the snapshot doesn't have
+ * @param orphaned the running cluster's tokens and leases that the snapshot doesn't have
  * @param revived the tokens that were revoked or used up since the snapshot, and become valid again
  * @param revivedRootTokens the root tokens without a lease that become valid again
  */
 public record LeaseChanges(
     List<Lease> expiring,
-    List<Lease> forgotten,
+    List<Lease> orphaned,
     List<Lease> revived,
     List<RootTokens.Token> revivedRootTokens) {
 
   /** Returns the changes that are known from the snapshot alone, without the current data. */
-  static LeaseChanges in(OpenSnapshot snapshot, Instant now) throws IOException {
+  static LeaseChanges fromSnapshotAlone(OpenSnapshot snapshot, Instant now) throws IOException {
     Collection<Lease> all = read(snapshot).values();
     Set<Lease> ending = endingAtOnce(snapshot, all, now);
     return new LeaseChanges(
@@ -56,7 +56,7 @@ public record LeaseChanges(
           Lease old = unmatched.remove(lease.namespace() + lease.id());
           if (old == null) {
             forgotten.add(lease);
-          } else if (ending.contains(old) && !lease.endsBy(now)) {
+          } else if (ending.contains(old) && !lease.expiresBy(now)) {
             expiring.add(old);
           }
         });
@@ -81,8 +81,8 @@ public record LeaseChanges(
       throws IOException {
     Deque<String> pending = new ArrayDeque<>();
     all.stream()
-        .filter(lease -> lease.isToken() && lease.endsBy(now))
-        .forEach(token -> pending.add(storedName(token.id())));
+        .filter(lease -> lease.isToken() && lease.expiresBy(now))
+        .forEach(token -> pending.add(lastIdSegment(token.id())));
     Map<String, List<String>> owned = pending.isEmpty() ? Map.of() : ownedByTokens(snapshot);
     Set<String> ended = new HashSet<>();
     while (!pending.isEmpty()) {
@@ -93,7 +93,7 @@ public record LeaseChanges(
     }
     Set<Lease> ending = new HashSet<>();
     all.stream()
-        .filter(lease -> lease.endsBy(now) || ended.contains(storedName(lease.id())))
+        .filter(lease -> lease.expiresBy(now) || ended.contains(lastIdSegment(lease.id())))
         .forEach(ending::add);
     return ending;
   }
@@ -105,18 +105,18 @@ public record LeaseChanges(
   private static Map<String, List<String>> ownedByTokens(OpenSnapshot snapshot) throws IOException {
     List<String> indexes = new ArrayList<>();
     for (String path : snapshot.readableNamespaces()) {
-      String folder = snapshot.namespace(path).folder();
-      indexes.addAll(List.of(folder + "sys/token/parent/", folder + "sys/expire/token/"));
+      String prefix = snapshot.namespace(path).storagePrefix();
+      indexes.addAll(List.of(prefix + "sys/token/parent/", prefix + "sys/expire/token/"));
     }
     Map<String, List<String>> owned = new HashMap<>();
     snapshot.scan(
         indexes,
         (key, content) -> {
-          String owner = storedName(key.substring(0, key.lastIndexOf('/')));
+          String owner = lastIdSegment(key.substring(0, key.lastIndexOf('/')));
           // In the index of a token's leases, the storage key has only a hash of the lease ID, so
           // read the ID from the record's content.
           String member = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
-          owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(storedName(member));
+          owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(lastIdSegment(member));
         });
     return owned;
   }
@@ -125,7 +125,7 @@ public record LeaseChanges(
    * Returns the last segment of a lease ID or storage key, without the namespace ID that can follow
    * it after a dot.
    */
-  public static String storedName(String id) {
+  public static String lastIdSegment(String id) {
     String name = id.substring(id.lastIndexOf('/') + 1);
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
@@ -137,9 +137,9 @@ public record LeaseChanges(
    */
   private static List<RootTokens.Token> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
-    Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.in(snapshot));
-    leases.forEach(lease -> tokens.remove("sys/token/id/" + storedName(lease.id())));
-    tokens.keySet().removeAll(current.getAll(tokens.keySet()).keySet());
+    Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.findAll(snapshot));
+    leases.forEach(lease -> tokens.remove("sys/token/id/" + lastIdSegment(lease.id())));
+    tokens.keySet().removeAll(current.readAll(tokens.keySet()).keySet());
     return tokens.values().stream()
         .sorted(Comparator.comparing(RootTokens.Token::createdAt))
         .toList();

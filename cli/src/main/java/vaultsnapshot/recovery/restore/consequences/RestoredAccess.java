@@ -53,7 +53,7 @@ final class RestoredAccess {
         AccessChanges.of(
             items.stream().map(item -> new FullPath(item.change().path())).toList(),
             List.of(old, now),
-            namespace -> PolicyHolders.in(now, namespace),
+            namespace -> PolicyHolders.countIn(now, namespace),
             secretIds);
     RestoredAccess restored = new RestoredAccess(old);
     Map<String, List<String>> steps = new HashMap<>();
@@ -83,17 +83,19 @@ final class RestoredAccess {
     }
     if (change.kind() == Change.Kind.ADDED) {
       return List.of(
-          item.source().type().isOnlyByName() ? "will no longer be revoked" : "will be removed");
+          item.parsedKey().type().isRecoveredOnlyByExactPath()
+              ? "will no longer be revoked"
+              : "will be removed");
     }
     List<String> steps = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
       steps.add(change.createdAgain() ? REPLACED : "will be recreated");
-      if (item.source().type().form() == RecordType.Form.IDENTITIES) {
+      if (item.parsedKey().type().form() == RecordType.Form.IDENTITIES) {
         steps.addAll(linksOf(item));
         return steps;
       }
     }
-    change.fields().forEach(field -> steps.add(field.reversed().asStep()));
+    change.fields().forEach(field -> steps.add(field.reversed().describe()));
     return steps;
   }
 
@@ -102,12 +104,12 @@ final class RestoredAccess {
    * for a deleted identity, so they are read from the snapshot.
    */
   private List<String> linksOf(ChangedItem item) throws IOException {
-    String folder = item.source().folder();
+    String prefix = item.parsedKey().mountStoragePrefix();
     IdentityStore store =
-        identities.containsKey(folder)
-            ? identities.get(folder)
-            : IdentityStore.read(snapshot.snapshot(), folder);
-    identities.put(folder, store);
+        identities.containsKey(prefix)
+            ? identities.get(prefix)
+            : IdentityStore.read(snapshot.snapshot(), prefix);
+    identities.put(prefix, store);
     List<String> steps = new ArrayList<>();
     for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {
       Map<Boolean, List<String>> linked =

@@ -60,7 +60,7 @@ final class NodeUnsealer {
   private boolean unsealIfSealed(URI node, List<byte[]> keys)
       throws IOException, InterruptedException {
     try {
-      if (!SystemApi.of(cluster.within(Restore.CHECK_TIMEOUT).vault()).isSealed(node)) {
+      if (!SystemApi.of(cluster.withTimeout(Restore.CHECK_TIMEOUT).vault()).isSealed(node)) {
         return false;
       }
       for (byte[] key : keys) {

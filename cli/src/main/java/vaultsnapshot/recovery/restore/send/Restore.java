@@ -23,11 +23,11 @@ import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
-import vaultsnapshot.recovery.cluster.Link;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.vault.Pinning;
 import vaultsnapshot.vault.RaftApi;
+import vaultsnapshot.vault.SessionPinning;
 import vaultsnapshot.vault.SystemApi;
 
 /**
@@ -73,13 +73,13 @@ public final class Restore {
    * The session that uploads the snapshot. In a pause, it is already pinned to the node that must
    * receive the snapshot.
    */
-  private VaultSession toReceiver;
+  private VaultSession uploadSession;
 
   private final VaultSession cluster;
   private final TargetCluster target;
-  private final Link link;
-  private final Consumer<Stage> progress;
-  private final Polling polling;
+  private final NetworkSpeed network;
+  private final Consumer<RestoreStage> progress;
+  private final PollingClock polling;
   private final NodeUnsealer unsealer;
 
   /**
@@ -92,14 +92,14 @@ public final class Restore {
    * What the restore has done to the cluster's data so far. Volatile, because it is also set by the
    * HTTP client's thread that reads the snapshot.
    */
-  private volatile Effect effect = Effect.UNCHANGED;
+  private volatile RestoreEffect effect = RestoreEffect.UNCHANGED;
 
   private boolean isMarkWritten;
 
   /**
    * Whether the last upload whose end was sent was refused, which the marker has yet to confirm.
    */
-  private volatile boolean awaitsProof;
+  private volatile boolean isRefusalUnconfirmed;
 
   private boolean sealedItself;
 
@@ -116,12 +116,12 @@ public final class Restore {
   public Restore(
       VaultSession cluster,
       TargetCluster target,
-      Link link,
-      Consumer<Stage> progress,
-      Polling polling) {
-    this.toReceiver = cluster;
-    this.cluster = Pinning.unpinned(cluster);
-    this.link = link;
+      NetworkSpeed network,
+      Consumer<RestoreStage> progress,
+      PollingClock polling) {
+    this.uploadSession = cluster;
+    this.cluster = SessionPinning.unpinned(cluster);
+    this.network = network;
     this.target = target;
     this.progress = progress;
     this.polling = polling;
@@ -131,14 +131,14 @@ public final class Restore {
 
   /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
-    return cluster.at(active);
+    return cluster.withActiveNode(active);
   }
 
   /**
    * Returns what the restore has done to the cluster's data so far. You can call this after a
    * failure too.
    */
-  public Effect effect() {
+  public RestoreEffect effect() {
     return effect;
   }
 
@@ -161,7 +161,7 @@ public final class Restore {
 
   /**
    * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
-   * call {@link #unseal} or {@link #requireActiveNode}.
+   * call {@link #unseal} or {@link #requireActiveNodeIfSelfSealed}.
    *
    * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
    *     its seal can't decrypt
@@ -178,12 +178,12 @@ public final class Restore {
     try {
       sendToActiveNode(snapshot, sizeBytes, force, beforeEnd);
     } catch (IOException failure) {
-      if (awaitsProof) {
+      if (isRefusalUnconfirmed) {
         requireUnchanged(failure);
       }
       throw failure;
     }
-    progress.accept(Stage.APPLYING);
+    progress.accept(RestoreStage.APPLYING);
     awaitCompletion(needsMark);
   }
 
@@ -194,12 +194,12 @@ public final class Restore {
   private void sendToActiveNode(
       Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
-    for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
+    for (int attempt = 1; effect != RestoreEffect.ACCEPTED; attempt++) {
       Instant start = polling.clock().instant();
       try (InputStream archive = snapshot.run()) {
         send(archive, sizeBytes, force, beforeEnd);
       } catch (VaultException notRestored) {
-        if (!mayReachStandby() || !StandbyRejection.explains(notRestored, since(start))) {
+        if (!mayReachStandby() || !StandbyRejection.explains(notRestored, elapsedSince(start))) {
           throw notRestored;
         }
         if (attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
@@ -219,18 +219,21 @@ public final class Restore {
   private void requireUnchanged(IOException refusal) throws IOException, InterruptedException {
     AtomicBoolean hasMark = new AtomicBoolean();
     boolean isRead =
-        polling.until(
+        polling.pollUntil(
             START_TIMEOUT,
             () -> {
-              VaultSession patient = cluster.within(PROOF_TIMEOUT);
-              hasMark.set(isMarked(patient.at(patient.vault().findActiveNode(target.addresses()))));
+              VaultSession patient = cluster.withTimeout(PROOF_TIMEOUT);
+              hasMark.set(
+                  hasMarker(
+                      patient.withActiveNode(patient.vault().findActiveNode(target.addresses()))));
               return true;
             });
     if (hasMark.get()) {
-      effect = Effect.UNCHANGED;
+      effect = RestoreEffect.UNCHANGED;
     } else if (refusal instanceof VaultException failure) {
       // If the marker is gone, the refusal's own advice would mislead.
-      String error = failure.observation().filter(_ -> isRead).orElse(Failures.message(failure));
+      String error =
+          failure.messageWithoutAdvice().filter(_ -> isRead).orElse(Failures.message(failure));
       throw new UnclearChangeException(
           new VaultException(error, failure),
           "The snapshot may have been restored despite the error, because a proxy can upload it twice, and %s. Repeat the restore only if the cluster doesn't have the snapshot's data"
@@ -246,20 +249,21 @@ public final class Restore {
    * anew. This is only allowed with Vault, whose standbys reject the upload safely.
    */
   private boolean mayReachStandby() {
-    return !Pinning.isPinned(toReceiver) && !target.standbys().isEmpty();
+    return !SessionPinning.isPinned(uploadSession) && !target.standbys().isEmpty();
   }
 
-  private Duration since(Instant start) {
+  private Duration elapsedSince(Instant start) {
     return Duration.between(start, polling.clock().instant());
   }
 
   private void prepare(boolean needsMark) throws IOException, InterruptedException {
-    progress.accept(Stage.SENDING);
-    toReceiver = ActiveNodeRoute.forRestore(toReceiver, target);
-    toReceiver.vault().refreshRaftIndex(cluster.node());
-    receiver = leaderAddress();
+    progress.accept(RestoreStage.SENDING);
+    uploadSession = ActiveNodeRoute.pinForRestore(uploadSession, target);
+    uploadSession.vault().requireStillActive(cluster.node());
+    receiver = readLeaderAddress();
     try {
-      RaftApi.of(needsMark ? toReceiver : toReceiver.within(CHECK_TIMEOUT)).mark(mark);
+      RaftApi.of(needsMark ? uploadSession : uploadSession.withTimeout(CHECK_TIMEOUT))
+          .writeMarker(mark);
       isMarkWritten = true;
     } catch (VaultException failure) {
       // Unless it is needed, the marker only confirms a refusal, and a batch token can't write it.
@@ -276,12 +280,12 @@ public final class Restore {
   private void awaitCompletion(boolean needsMark) throws IOException, InterruptedException {
     Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
     Task<Boolean> finished = () -> hasFinished(needsMark, latestStart);
-    if (polling.until(USUAL_DURATION, finished)) {
+    if (polling.pollUntil(USUAL_DURATION, finished)) {
       return;
     }
-    progress.accept(Stage.STILL_APPLYING);
-    if (!polling.until(COMPLETION_TIMEOUT.minus(USUAL_DURATION), finished)) {
-      effect = Effect.UNCLEAR;
+    progress.accept(RestoreStage.STILL_APPLYING);
+    if (!polling.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), finished)) {
+      effect = RestoreEffect.UNCLEAR;
       throw new ExplainedException(
           "The node accepted the snapshot but didn't apply it within %s minutes. To find the cause in the node's log, see docs/outage/restore-hangs.md"
               .formatted(COMPLETION_TIMEOUT.toMinutes()));
@@ -292,7 +296,8 @@ public final class Restore {
       throws IOException, InterruptedException {
     Instant start = polling.clock().instant();
     AtomicBoolean isEndWithheld = new AtomicBoolean();
-    IoRunnable awaitDelivery = () -> polling.sleeper().sleep(link.backlogAfter(since(start)));
+    IoRunnable awaitDelivery =
+        () -> polling.sleeper().sleep(network.backlogAfter(elapsedSince(start)));
     InputStream archive =
         mayReachStandby()
             ? StandbyRejection.probeConnectionBeforeEnd(
@@ -315,25 +320,27 @@ public final class Restore {
             new HeldBackEnd(archive, sizeBytes, onceDelivered),
             sentBytes -> {
               if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
-                effect = Effect.UNCLEAR;
-                awaitsProof = false;
+                effect = RestoreEffect.UNCLEAR;
+                isRefusalUnconfirmed = false;
               }
             });
     try {
       if (isMarkWritten) {
-        RaftApi.of(toReceiver).restoreMarked(tracked, sizeBytes, force);
+        RaftApi.of(uploadSession).restoreAfterMarker(tracked, sizeBytes, force);
       } else {
-        RaftApi.of(toReceiver).restore(tracked, sizeBytes, force);
+        RaftApi.of(uploadSession).restore(tracked, sizeBytes, force);
       }
-      effect = Effect.ACCEPTED;
+      effect = RestoreEffect.ACCEPTED;
     } catch (IOException failure) {
       if (failure instanceof VaultException vault && vault.outcome() != Outcome.UNKNOWN) {
-        awaitsProof = isMarkWritten && effect == Effect.UNCLEAR;
-        effect = awaitsProof ? Effect.UNCLEAR : Effect.UNCHANGED;
+        isRefusalUnconfirmed = isMarkWritten && effect == RestoreEffect.UNCLEAR;
+        effect = isRefusalUnconfirmed ? RestoreEffect.UNCLEAR : RestoreEffect.UNCHANGED;
       }
       boolean isCutOff = failure instanceof VaultException.CutOff;
-      if (target.openBao() && effect == Effect.UNCHANGED && (isCutOff || isEndWithheld.get())) {
-        RestoreToken.requireNoControlGroup(toReceiver.within(CHECK_TIMEOUT), force);
+      if (target.isOpenBao()
+          && effect == RestoreEffect.UNCHANGED
+          && (isCutOff || isEndWithheld.get())) {
+        RestoreToken.requireNoControlGroup(uploadSession.withTimeout(CHECK_TIMEOUT), force);
       }
       throw failure;
     }
@@ -348,12 +355,13 @@ public final class Restore {
       throws IOException, InterruptedException {
     boolean late = polling.clock().instant().isAfter(latestStart);
     try {
-      boolean replaced = needsMark && !isSealed(cluster.node().address()) && !isMarked(check());
+      boolean replaced =
+          needsMark && !isSealed(cluster.node().address()) && !hasMarker(shortTimeoutSession());
       // Check the seal status again, because the node can seal itself while the request for the
       // marker is pending.
       sealedItself = isSealed(cluster.node().address());
       if (replaced && !sealedItself) {
-        effect = Effect.APPLIED;
+        effect = RestoreEffect.APPLIED;
       }
       if (sealedItself || replaced || !needsMark) {
         return sealedItself || replaced;
@@ -363,7 +371,7 @@ public final class Restore {
         throw silent;
       }
     }
-    return activeNodeHasNewData(late);
+    return pollActiveNodeForNewData(late);
   }
 
   /**
@@ -374,30 +382,30 @@ public final class Restore {
    * @throws VaultException if no node is active now
    * @throws ExplainedException if the cluster keeps its old data
    */
-  private boolean activeNodeHasNewData(boolean late) throws IOException, InterruptedException {
+  private boolean pollActiveNodeForNewData(boolean late) throws IOException, InterruptedException {
     // Find the active node again. Behind a load balancer, the previous response may have come from
     // a standby.
-    active = check().vault().findActiveNode(target.addresses());
+    active = shortTimeoutSession().vault().findActiveNode(target.addresses());
     if (!activeNodeIsMarked()) {
-      effect = Effect.APPLIED;
+      effect = RestoreEffect.APPLIED;
       return true;
     }
     Optional<String> other =
-        leaderAddress().filter(now -> receiver.isPresent() && !now.equals(receiver.get()));
+        readLeaderAddress().filter(now -> receiver.isPresent() && !now.equals(receiver.get()));
     if (other.isPresent()) {
-      effect = Effect.UNCHANGED;
+      effect = RestoreEffect.UNCHANGED;
       throw new ExplainedException(
           "%s failed before it replicated the snapshot. %s The cluster still has its old data, and %s is active now.%s"
               .formatted(
                   target.address(),
                   logAdvice(FULL_DISK),
-                  Printable.line(other.get()),
+                  Printable.escapeLine(other.get()),
                   catchUpAdvice()));
     }
     // Once the node has had time to begin, old data means a failure even if the node was never seen
     // sealed. With auto-unseal, a node that fails can be active again before any check notices.
     if (late) {
-      effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
+      effect = sealedItself ? RestoreEffect.UNCHANGED : RestoreEffect.UNCLEAR;
       throw new ExplainedException(
           "%s accepted the snapshot, but the cluster is still serving its old data. %s%s"
               .formatted(target.address(), logAdvice(FULL_DISK), catchUpAdvice()));
@@ -410,7 +418,7 @@ public final class Restore {
    * deadlock looks like one that failed on its own.
    */
   private String logAdvice(String otherCauses) {
-    return target.openBao()
+    return target.isOpenBao()
         ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
         : "If the node's log has 'stopping raft active node' with no 'applying snapshot' after it, Vault deadlocked: see docs/outage/restore-hangs.md. Otherwise, fix the error in that log, such as %s."
             .formatted(otherCauses);
@@ -425,12 +433,13 @@ public final class Restore {
     return target.standbys().isEmpty()
         ? ""
         : "\nThe failed node may have applied the snapshot on its own. It then looks like a healthy standby, but doesn't catch up%s. Keep clients away from it, restart and unseal it, and run '%s status' against it and the active node. If its 'Raft Applied Index' doesn't follow the active node's within a minute, replace it: see docs/outage/node-lost.md. Then run this command again."
-            .formatted(target.openBao() ? ", and serves outdated secrets" : "", target.program());
+            .formatted(
+                target.isOpenBao() ? ", and serves outdated secrets" : "", target.cliProgram());
   }
 
   /** Returns the active node's own API address, which identifies it even behind a load balancer. */
-  private Optional<String> leaderAddress() throws VaultException, InterruptedException {
-    return SystemApi.of(check().vault()).leaderAddress(active.address());
+  private Optional<String> readLeaderAddress() throws VaultException, InterruptedException {
+    return SystemApi.of(shortTimeoutSession().vault()).readLeaderAddress(active.address());
   }
 
   /**
@@ -440,7 +449,7 @@ public final class Restore {
    */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
-      return isMarked(check().at(active));
+      return hasMarker(shortTimeoutSession().withActiveNode(active));
     } catch (VaultException failure) {
       if (failure.getCause() != null) {
         // The connection failed, as it does while a node applies the snapshot.
@@ -451,7 +460,7 @@ public final class Restore {
       if (now.isBefore(refusingSince.orElseThrow().plus(START_TIMEOUT))) {
         throw failure;
       }
-      effect = Effect.UNCLEAR;
+      effect = RestoreEffect.UNCLEAR;
       throw new ExplainedException(
           ("The node is active, but rejects requests: %s. This happens when Vault can't"
                   + " write to any audit device, for example because the log collector is down. Fix"
@@ -466,21 +475,22 @@ public final class Restore {
    * node, because a lagging OpenBao standby may never have had the marker. The restore invalidates
    * the session's pin to the active node, so this pins it again.
    */
-  private boolean isMarked(VaultSession session) throws VaultException, InterruptedException {
-    return RaftApi.of(Pinning.isPinned(toReceiver) ? Pinning.pinned(session) : session)
-        .isMarked(mark);
+  private boolean hasMarker(VaultSession session) throws VaultException, InterruptedException {
+    return RaftApi.of(
+            SessionPinning.isPinned(uploadSession) ? SessionPinning.pinned(session) : session)
+        .hasMarker(mark);
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {
-    return SystemApi.of(check().vault()).isSealed(node);
+    return SystemApi.of(shortTimeoutSession().vault()).isSealed(node);
   }
 
   /**
    * Returns a session with a short timeout for one poll, because nodes don't respond while they
    * apply the snapshot.
    */
-  private VaultSession check() {
-    return cluster.within(CHECK_TIMEOUT);
+  private VaultSession shortTimeoutSession() {
+    return cluster.withTimeout(CHECK_TIMEOUT);
   }
 
   /**
@@ -491,17 +501,17 @@ public final class Restore {
    */
   public void unseal(List<byte[]> keys) throws IOException, InterruptedException {
     if (!sealedItself || !target.seal().isShamir() || keys.isEmpty()) {
-      requireActiveNode();
+      requireActiveNodeIfSelfSealed();
       return;
     }
-    polling.until(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
-    if (!polling.until(
+    polling.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
+    if (!polling.pollUntil(
         ELECTION_TIMEOUT,
         () -> {
           // Keep unsealing while waiting: a busy standby seals itself late, and without it there
           // may be no quorum.
           unsealer.unsealNodes(keys);
-          return activeNodeHasNewData(true);
+          return pollActiveNodeForNewData(true);
         })) {
       throw new ExplainedException(
           "%s accepted the snapshot, but no node is active yet. Once its log shows that the snapshot is applied, restart the nodes, and unseal them with the unseal keys that this cluster had before the restore. If that doesn't help, check their logs for the cause, such as an audit device that can't write its file."
@@ -514,13 +524,13 @@ public final class Restore {
    * snapshot's data. A sealed node doesn't show whether the restore worked: it seals itself if its
    * disk is full, and also if it has the restored data but can't open an audit device.
    */
-  public void requireActiveNode() throws IOException, InterruptedException {
+  public void requireActiveNodeIfSelfSealed() throws IOException, InterruptedException {
     if (!sealedItself) {
       return;
     }
-    effect = Effect.UNCLEAR;
+    effect = RestoreEffect.UNCLEAR;
     if (!target.standbys().isEmpty()
-        && polling.until(ELECTION_TIMEOUT, () -> activeNodeHasNewData(true))) {
+        && polling.pollUntil(ELECTION_TIMEOUT, () -> pollActiveNodeForNewData(true))) {
       return;
     }
     String advice = logAdvice("a failed audit device, lost leadership, or " + FULL_DISK);
@@ -530,7 +540,7 @@ public final class Restore {
             ? "%s is sealed after accepting the snapshot, and no other node is active. That is expected if the encryption key was rotated after an earlier restore. Unseal each node with the cluster's unseal keys, and check whether the cluster has the snapshot's data:\n  %s operator unseal -address=%s\nIf a node doesn't stay unsealed, the restore may have failed. %s"
                 .formatted(
                     target.address(),
-                    target.program(),
+                    target.cliProgram(),
                     Printable.shellWord(target.addressForCommands().toString()),
                     advice)
             : "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."

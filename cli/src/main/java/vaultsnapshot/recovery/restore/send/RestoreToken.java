@@ -28,8 +28,8 @@ public final class RestoreToken {
    */
   public static void require(VaultSession cluster, boolean newCluster)
       throws IOException, InterruptedException {
-    TokenStatus token = DataApi.of(cluster, "").ownToken();
-    if (token.isLimited() && token.uses() < MIN_USES) {
+    TokenStatus token = DataApi.of(cluster, "").lookUpToken();
+    if (token.hasUseLimit() && token.remainingUses() < MIN_USES) {
       throw new ExplainedException(
           "Your token has a use limit, and could run out in the middle of the restore, which polls the cluster. Use a token without num_uses.");
     }
@@ -49,7 +49,7 @@ public final class RestoreToken {
   static void requireNoControlGroup(VaultSession activeNode, boolean force)
       throws VaultException, InterruptedException {
     try {
-      if (!activeNode.tokenStatus().isRoot()) {
+      if (!activeNode.lookUpToken().isRoot()) {
         RaftApi.of(activeNode).restore(InputStream.nullInputStream(), 0, force);
       }
     } catch (VaultException.AwaitsApproval held) {

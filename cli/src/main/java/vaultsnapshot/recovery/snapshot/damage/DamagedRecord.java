@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.snapshot.damage;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * A storage record that can't be decrypted.
@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
  *     item's main record
  */
 public record DamagedRecord(
-    String key, String mount, String path, String detail, Risk risk, Reading reading) {
+    String key, String mount, String path, String detail, Risk risk, ReadEffect readEffect) {
 
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
@@ -31,7 +31,7 @@ public record DamagedRecord(
   }
 
   /** How the damaged record affects a command that compares items. */
-  public enum Reading {
+  public enum ReadEffect {
     /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
     /**
@@ -43,9 +43,9 @@ public record DamagedRecord(
   }
 
   /** Returns the record's Vault path in another snapshot, where its mount may have been moved. */
-  String pathIn(RecordNames names) {
-    RecordName there = names.of(key);
-    return names.hasUserMount(there.folder()) && path.startsWith(mount)
+  String pathIn(StorageKeyParser keyParser) {
+    ParsedStorageKey there = keyParser.parse(key);
+    return keyParser.hasUserMount(there.mountStoragePrefix()) && path.startsWith(mount)
         ? there.mountPath() + path.substring(mount.length())
         : path;
   }
@@ -55,11 +55,11 @@ public record DamagedRecord(
   }
 
   public String name() {
-    return Printable.line(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
+    return Printable.escapeLine(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
   }
 
   /** Returns the records' names, sorted, one per indented line. */
-  public static String list(List<DamagedRecord> records) {
+  public static String formatList(List<DamagedRecord> records) {
     return records.stream()
         .map(record -> "  " + record.name())
         .sorted()

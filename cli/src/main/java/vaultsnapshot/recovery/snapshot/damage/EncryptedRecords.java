@@ -21,8 +21,8 @@ final class EncryptedRecords {
       Pattern.compile("core/((local-)?(mounts|auth|audit)|namespaces)(/.*)?");
 
   private final OpenSnapshot snapshot;
-  private final Set<String> namespaceFolders = new HashSet<>();
-  private final Set<String> mountFolders = new HashSet<>();
+  private final Set<String> namespacePrefixes = new HashSet<>();
+  private final Set<String> mountPrefixes = new HashSet<>();
 
   enum Expectation {
     ENCRYPTED,
@@ -52,41 +52,43 @@ final class EncryptedRecords {
    * Collects the storage prefixes of a namespace, its mounts and its children. Skips damaged mount
    * tables, so that the rest is still checked.
    */
-  private void addNamespace(String folder) throws IOException {
-    namespaceFolders.add(folder);
+  private void addNamespace(String prefix) throws IOException {
+    namespacePrefixes.add(prefix);
     for (String table : MountTables.TABLES) {
-      if (snapshot.keys(folder + table).stream().allMatch(this::isIntact)) {
-        for (List<Mount> mounts : new MountTables(snapshot, folder).entries(table).values()) {
-          mounts.forEach(mount -> mountFolders.add(folder + mount.folder()));
+      if (snapshot.coreKeysUnder(prefix + table).stream().allMatch(this::isIntact)) {
+        for (List<Mount> mounts : new MountTables(snapshot, prefix).entries(table).values()) {
+          mounts.forEach(mount -> mountPrefixes.add(prefix + mount.storagePrefix()));
         }
       }
     }
-    for (String key : snapshot.keys(folder + Namespace.LIST)) {
+    for (String key : snapshot.coreKeysUnder(prefix + Namespace.CHILD_RECORDS_PREFIX)) {
       String child = NAMESPACES + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (isIntact(key)
           && !Namespace.isBeingDeleted(snapshot, key)
-          && !Namespace.hasOwnKeys(snapshot, child)) {
+          && !Namespace.hasSeparateKeyring(snapshot, child)) {
         addNamespace(child);
       }
     }
   }
 
   private boolean isIntact(String key) {
-    return snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)));
+    return snapshot
+        .keyring()
+        .canDecrypt(key, Objects.requireNonNull(snapshot.coreEntries().get(key)));
   }
 
   /**
    * Returns whether every record that must decrypt here must also decrypt in the other snapshot.
    */
   boolean expectNoMoreThan(EncryptedRecords other) throws IOException {
-    return other.namespaceFolders.containsAll(namespaceFolders)
-        && other.mountFolders.containsAll(mountFolders)
+    return other.namespacePrefixes.containsAll(namespacePrefixes)
+        && other.mountPrefixes.containsAll(mountPrefixes)
         && haveKnownFormat() == other.haveKnownFormat();
   }
 
   Expectation of(String key) {
     int start = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
-    if (start > 0 && !namespaceFolders.contains(key.substring(0, start))) {
+    if (start > 0 && !namespacePrefixes.contains(key.substring(0, start))) {
       return Expectation.OTHER_KEYS;
     }
     String name = key.substring(start);
@@ -95,11 +97,11 @@ final class EncryptedRecords {
           ? Expectation.ENCRYPTED
           : Expectation.ENCRYPTED_IF_HEADER;
     }
-    if (name.startsWith("sys/") || name.startsWith(Namespace.WORKFLOWS)) {
+    if (name.startsWith("sys/") || name.startsWith(Namespace.WORKFLOWS_PREFIX)) {
       return name.equals("sys/uiconfig_plaintext") ? Expectation.NONE : Expectation.ENCRYPTED;
     }
     int endOfMount = key.indexOf('/', key.indexOf('/', start) + 1) + 1;
-    return mountFolders.contains(key.substring(0, endOfMount))
+    return mountPrefixes.contains(key.substring(0, endOfMount))
         ? Expectation.ENCRYPTED
         : Expectation.NONE;
   }
@@ -113,7 +115,7 @@ final class EncryptedRecords {
       ServerVersion version = ServerVersion.of(snapshot);
       return !version.isEnterprise()
           && version.number().isPresent()
-          && !TestedVersions.areOlderThan(version);
+          && !TestedVersions.isNewerThanTested(version);
     } catch (DamagedArchiveException unknownVersion) {
       return false;
     }

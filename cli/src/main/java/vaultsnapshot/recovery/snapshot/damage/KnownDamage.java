@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
  * @param isInCluster whether the snapshot is a fresh one of the running cluster
  */
 public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
-  public static final String MANUAL = "docs/recover/damaged-records.md";
+  public static final String MANUAL_PAGE = "docs/recover/damaged-records.md";
 
   private record View(FilteredArchive readable, KnownDamage damage)
       implements SealedSnapshot.Archive {
@@ -38,7 +38,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * Finds the damaged records of a snapshot, which may have been opened with a newer snapshot's
    * keyring.
    */
-  public static KnownDamage inSnapshot(OpenSnapshot snapshot) throws IOException {
+  public static KnownDamage findInSnapshot(OpenSnapshot snapshot) throws IOException {
     // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
     // intact records would then fail to decrypt too.
     return new KnownDamage(
@@ -46,37 +46,38 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Finds the damaged records of a snapshot, as {@link #inSnapshot(OpenSnapshot)} does. It is
+   * Finds the damaged records of a snapshot, as {@link #findInSnapshot(OpenSnapshot)} does. It is
    * faster, because it skips the records that are identical in an undamaged snapshot that was
    * already checked.
    *
    * @param checked another snapshot of the cluster that was already checked, as returned by {@link
    *     #hideIn}
    */
-  public static KnownDamage inSnapshot(OpenSnapshot snapshot, OpenSnapshot checked)
+  public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checked)
       throws IOException {
     return snapshot.hasNewestKey() && isIntact(checked)
         ? new KnownDamage(RecordCheck.findDamage(snapshot, checked), false)
-        : inSnapshot(snapshot);
+        : findInSnapshot(snapshot);
   }
 
-  public static KnownDamage inCluster(OpenSnapshot fresh) throws IOException {
+  public static KnownDamage findInCluster(OpenSnapshot fresh) throws IOException {
     return new KnownDamage(RecordCheck.findDamage(fresh), true);
   }
 
   /**
    * Finds the damaged records of the running cluster, with the shortcut of {@link
-   * #inSnapshot(OpenSnapshot, OpenSnapshot)}.
+   * #findInSnapshot(OpenSnapshot, OpenSnapshot)}.
    */
-  public static KnownDamage inCluster(OpenSnapshot fresh, OpenSnapshot checked) throws IOException {
+  public static KnownDamage findInCluster(OpenSnapshot fresh, OpenSnapshot checked)
+      throws IOException {
     return isIntact(checked)
         ? new KnownDamage(RecordCheck.findDamage(fresh, checked), true)
-        : inCluster(fresh);
+        : findInCluster(fresh);
   }
 
   private static boolean isIntact(OpenSnapshot checked) {
     // Without the newest encryption key, the check has decrypted nothing.
-    return checked.hasNewestKey() && behind(checked).isEmpty();
+    return checked.hasNewestKey() && hiddenBy(checked).isEmpty();
   }
 
   /**
@@ -89,10 +90,10 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     }
     Set<String> keys =
         records.stream()
-            .filter(record -> record.reading() != DamagedRecord.Reading.FAILS)
+            .filter(record -> record.readEffect() != DamagedRecord.ReadEffect.FAILS)
             .map(DamagedRecord::key)
             .collect(Collectors.toSet());
-    return snapshot.reading(
+    return snapshot.withArchive(
         new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
   }
 
@@ -100,7 +101,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * Returns the damaged records of a snapshot view that {@link #hideIn} returned, or no records for
    * any other snapshot.
    */
-  public static KnownDamage behind(OpenSnapshot snapshot) {
+  public static KnownDamage hiddenBy(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new KnownDamage(List.of(), false);
@@ -110,9 +111,9 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * Returns the complete snapshot, including its damaged records, for a view that {@link #hideIn}
    * returned. Any other snapshot is returned as it is.
    */
-  public static OpenSnapshot reveal(OpenSnapshot snapshot) {
+  public static OpenSnapshot withDamagedRecords(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
-        ? snapshot.reading(view.readable().whole())
+        ? snapshot.withArchive(view.readable().whole())
         : snapshot;
   }
 
@@ -121,7 +122,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /** Returns the damaged records that may keep a server from unsealing. */
-  public List<DamagedRecord> dangerous() {
+  public List<DamagedRecord> recordsThatMayBlockUnseal() {
     return records.stream().filter(record -> record.risk() != DamagedRecord.Risk.OWN_ITEM).toList();
   }
 }

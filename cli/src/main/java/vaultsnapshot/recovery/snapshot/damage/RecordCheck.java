@@ -23,13 +23,17 @@ import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
  * The result of decrypting every record of a snapshot. The archive's checksums can't replace this,
  * because the server computes them from whatever its storage holds.
  *
- * @param locked the number of records in namespaces that have their own unseal keys, or are being
- *     deleted
- * @param unchecked the number of records that don't decrypt, but don't count as damaged because a
- *     healthy snapshot can have such records
+ * @param otherKeyringCount the number of records in namespaces that have their own unseal keys, or
+ *     are being deleted
+ * @param uncheckedCount the number of records that don't decrypt, but don't count as damaged
+ *     because a healthy snapshot can have such records
  */
 public record RecordCheck(
-    long decrypted, long unencrypted, long locked, long unchecked, List<DamagedRecord> damaged) {
+    long decryptedCount,
+    long unencryptedCount,
+    long otherKeyringCount,
+    long uncheckedCount,
+    List<DamagedRecord> damaged) {
 
   public static RecordCheck of(OpenSnapshot snapshot) throws IOException {
     return of(snapshot, _ -> false);
@@ -39,7 +43,7 @@ public record RecordCheck(
       throws IOException {
     EncryptedRecords records = new EncryptedRecords(snapshot);
     boolean hasKnownFormat = records.haveKnownFormat();
-    Queue<Tally> shares = new ConcurrentLinkedQueue<>();
+    Queue<Tally> tallies = new ConcurrentLinkedQueue<>();
     ParallelScan.run(
         snapshot.archive().open(),
         reader -> {
@@ -49,15 +53,15 @@ public record RecordCheck(
               tally.check(reader);
             }
           }
-          shares.add(tally);
+          tallies.add(tally);
         });
-    List<String> damaged = shares.stream().flatMap(share -> share.damaged.stream()).toList();
+    List<String> damaged = tallies.stream().flatMap(share -> share.damaged.stream()).toList();
     return new RecordCheck(
-        shares.stream().mapToLong(share -> share.decrypted).sum(),
-        shares.stream().mapToLong(share -> share.unencrypted).sum(),
-        shares.stream().mapToLong(share -> share.locked).sum(),
-        shares.stream().mapToLong(share -> share.unchecked).sum(),
-        DamageNames.describe(snapshot, EntryReader.inStoredOrder(damaged)));
+        tallies.stream().mapToLong(share -> share.decrypted).sum(),
+        tallies.stream().mapToLong(share -> share.unencrypted).sum(),
+        tallies.stream().mapToLong(share -> share.locked).sum(),
+        tallies.stream().mapToLong(share -> share.unchecked).sum(),
+        DamageClassifier.classify(snapshot, EntryReader.inStoredOrder(damaged)));
   }
 
   /**
@@ -65,7 +69,8 @@ public record RecordCheck(
    * decrypt. Also collects the snapshot's {@link OpenSnapshot#deletionTimes}.
    */
   static List<DamagedRecord> findDamage(OpenSnapshot snapshot) throws IOException {
-    List<DamagedRecord> damaged = of(snapshot, record -> authenticate(snapshot, record)).damaged();
+    List<DamagedRecord> damaged =
+        of(snapshot, record -> decryptAndNoteDeletionTime(snapshot, record)).damaged();
     snapshot.deletionTimes().markComplete();
     return damaged;
   }
@@ -87,20 +92,20 @@ public record RecordCheck(
       while (reader.next("")) {
         if (advanceTo(reader, other)) {
           reader.archive().skipIdentical(other.archive());
-        } else if (!authenticate(snapshot, reader)) {
+        } else if (!decryptAndNoteDeletionTime(snapshot, reader)) {
           tally.check(reader);
         }
       }
     }
     snapshot.deletionTimes().addAll(intact.deletionTimes());
     snapshot.deletionTimes().markComplete();
-    return DamageNames.describe(snapshot, tally.damaged);
+    return DamageClassifier.classify(snapshot, tally.damaged);
   }
 
   /**
    * Returns whether a record decrypts. If it is a KV secret's metadata, notes its deletion time.
    */
-  private static boolean authenticate(OpenSnapshot snapshot, EntryReader record) {
+  private static boolean decryptAndNoteDeletionTime(OpenSnapshot snapshot, EntryReader record) {
     if (!KvMount.mayBeMetadata(record.keyBytes())) {
       return snapshot.keyring().canDecrypt(record);
     }
@@ -124,7 +129,7 @@ public record RecordCheck(
    * identical record there. Both readers are sorted by storage key.
    */
   private static boolean advanceTo(EntryReader record, EntryReader other) throws IOException {
-    while (!Arrays.equals(record.entry(), other.entry())) {
+    while (!Arrays.equals(record.serializedEntry(), other.serializedEntry())) {
       if (other.key().compareTo(record.key()) >= 0 || !other.next("")) {
         return false;
       }
@@ -170,12 +175,12 @@ public record RecordCheck(
 
   public void requireIntact() throws DamagedArchiveException {
     if (!damaged.isEmpty()) {
-      throw DamagedArchiveException.ofRecords(
+      throw DamagedArchiveException.withDamagedRecords(
           "%s can't be decrypted:\n%s\nThe cluster that took the snapshot probably has the same damage, so read %s before you restart it."
               .formatted(
                   Amounts.count(damaged.size(), "record"),
-                  DamagedRecord.list(damaged),
-                  KnownDamage.MANUAL));
+                  DamagedRecord.formatList(damaged),
+                  KnownDamage.MANUAL_PAGE));
     }
   }
 }

@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * The items that can't be compared, because they have a damaged record in any of the compared
@@ -30,7 +30,7 @@ public final class UnreadableItems {
   }
 
   public UnreadableItems(OpenSnapshot first, List<KnownDamage> others) throws IOException {
-    add(first, KnownDamage.behind(first));
+    add(first, KnownDamage.hiddenBy(first));
     for (KnownDamage damage : others) {
       add(first, damage);
     }
@@ -40,10 +40,10 @@ public final class UnreadableItems {
     if (damage.isEmpty()) {
       return;
     }
-    RecordNames names = new RecordNames(first);
+    StorageKeyParser keyParser = new StorageKeyParser(first);
     for (DamagedRecord record : damage.records()) {
-      if (record.reading() == DamagedRecord.Reading.ITEM_UNREADABLE) {
-        String path = record.pathIn(names);
+      if (record.readEffect() == DamagedRecord.ReadEffect.ITEM_UNREADABLE) {
+        String path = record.pathIn(keyParser);
         items.add(new Unreadable(path, damage.isInCluster()));
         paths.add(path);
       }
@@ -55,6 +55,6 @@ public final class UnreadableItems {
   }
 
   public boolean covers(String path) {
-    return !paths.isEmpty() && Folders.upFrom(path).stream().anyMatch(paths::contains);
+    return !paths.isEmpty() && PathPrefixes.selfAndParents(path).stream().anyMatch(paths::contains);
   }
 }

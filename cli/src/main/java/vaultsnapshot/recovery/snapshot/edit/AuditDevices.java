@@ -13,7 +13,8 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Decides which of a snapshot's audit devices are restored to the target cluster. No restored
- * device may conflict with a device in the target's configuration file (its {@link Declarations}).
+ * device may conflict with a device in the target's configuration file (its {@link
+ * ConfigFileDeclarations}).
  */
 public final class AuditDevices {
   private static final String NEEDED =
@@ -36,14 +37,14 @@ public final class AuditDevices {
     for (String table : TABLES) {
       if (snapshot
           .keyring()
-          .canDecrypt(table, snapshot.entries().getOrDefault(table, new byte[0]))) {
+          .canDecrypt(table, snapshot.coreEntries().getOrDefault(table, new byte[0]))) {
         devices(snapshot, table)
             .forEach(
                 device -> report.addLeftOut("The source cluster's audit devices", path(device)));
       }
     }
     changes.takeFrom(target, TABLES);
-    describe(target).forEach(device -> report.addNeed(NEEDED, device));
+    describe(target).forEach(device -> report.addExternalRequirement(NEEDED, device));
     changes.remove(SALTS);
     try (EntryReader salts = new EntryReader(target.archive().open())) {
       while (salts.next(SALTS)) {
@@ -70,18 +71,19 @@ public final class AuditDevices {
       List<JsonObject> stored = devices(snapshot, table);
       List<JsonObject> kept = new ArrayList<>();
       for (JsonObject device : stored) {
-        if (isConfigured(device) && declared.stream().anyMatch(own -> isSame(own, device))) {
+        if (isDeclaredInConfigFile(device)
+            && declared.stream().anyMatch(own -> isSame(own, device))) {
           kept.add(device);
         } else if (declared.stream().anyMatch(own -> overlap(own, device))) {
           report.addLeftOut(
               "Audit devices that conflict with those in this cluster's configuration file",
               path(device));
-        } else if (isConfigured(device)) {
+        } else if (isDeclaredInConfigFile(device)) {
           report.addLeftOut(
               "Audit devices declared in the source cluster's configuration file", path(device));
         } else {
           kept.add(device);
-          report.addNeed(NEEDED, describe(device));
+          report.addExternalRequirement(NEEDED, describe(device));
         }
       }
       if (kept.size() < stored.size()) {
@@ -119,7 +121,7 @@ public final class AuditDevices {
     List<String> missing = new ArrayList<>();
     for (String table : TABLES) {
       devices(cluster, table).stream()
-          .filter(device -> !isConfigured(device))
+          .filter(device -> !isDeclaredInConfigFile(device))
           .forEach(device -> missing.add(describe(device)));
     }
     missing.removeAll(describe(snapshot));
@@ -129,7 +131,9 @@ public final class AuditDevices {
   static List<JsonObject> declaredIn(OpenSnapshot cluster) throws IOException {
     List<JsonObject> declared = new ArrayList<>();
     for (String table : TABLES) {
-      devices(cluster, table).stream().filter(AuditDevices::isConfigured).forEach(declared::add);
+      devices(cluster, table).stream()
+          .filter(AuditDevices::isDeclaredInConfigFile)
+          .forEach(declared::add);
     }
     return declared;
   }
@@ -161,14 +165,14 @@ public final class AuditDevices {
             .findFirst()
             .or(() -> Json.text(device, "type"))
             .orElse("");
-    return Printable.line(path(device) + " (" + destination + ")");
+    return Printable.escapeLine(path(device) + " (" + destination + ")");
   }
 
   private static List<JsonObject> devices(OpenSnapshot cluster, String table) throws IOException {
-    return Json.objects(cluster.json(table).orElseGet(JsonObject::new), "entries");
+    return Json.objects(cluster.coreJson(table).orElseGet(JsonObject::new), "entries");
   }
 
-  private static boolean isConfigured(JsonObject device) {
+  private static boolean isDeclaredInConfigFile(JsonObject device) {
     return Json.text(device, "table").equals(Optional.of("audit-config"));
   }
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
 
 /** Gives a rewritten snapshot its root key and keyring, under the target cluster's seal. */
 final class BarrierKeys {
@@ -24,28 +24,30 @@ final class BarrierKeys {
   /** Keeps the snapshot's keys, so that its clients' batch tokens stay valid. */
   static ChangedEntries keep(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
-    changes.replace(
-        SealedSnapshot.ROOT_KEY,
-        Optional.of(target.sealKeys().encrypt(snapshot.material().rootKeys())));
+    changes.putRaw(
+        SealedSnapshot.ROOT_KEY_ENTRY,
+        Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeys())));
     return changes;
   }
 
-  /** Replaces the snapshot's keys with {@link CopyKeys}, and re-encrypts every entry. */
-  static ChangedEntries replace(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
-    CopyKeys keys = target.copyKeys();
-    byte[] sourceRootKey = SealedSnapshot.firstKey(snapshot.material().rootKeys());
+  /** Replaces the snapshot's keys with {@link TestCopyKeys}, and re-encrypts every entry. */
+  static ChangedEntries deriveForTestCopy(OpenSnapshot snapshot, OpenSnapshot target)
+      throws IOException {
+    TestCopyKeys keys = target.testCopyKeys();
+    byte[] sourceRootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeys());
     byte[] rootKey = keys.derive(sourceRootKey);
-    byte[] rootKeys = SealedSnapshot.storedForm(rootKey);
+    byte[] rootKeys = SealedSnapshot.serializeRootKey(rootKey);
     try {
       byte[] keyring =
           keys.keyringEntry(
-              Objects.requireNonNull(snapshot.entries().get(Keyring.ENTRY)), sourceRootKey);
+              Objects.requireNonNull(snapshot.coreEntries().get(Keyring.ENTRY)), sourceRootKey);
       ChangedEntries changes =
           new ChangedEntries(snapshot, Optional.of(new Keyring(keyring, rootKey)));
       List.of(VAULT_ROOT_KEY, OPENBAO_ROOT_KEY, UPGRADES).forEach(changes::remove);
-      changes.replace(Keyring.ENTRY, Optional.of(keyring));
-      changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.sealKeys().encrypt(rootKeys)));
-      changes.put(rootKeyRecordOf(target), CopyKeys.rootKeyRecord(rootKey));
+      changes.putRaw(Keyring.ENTRY, Optional.of(keyring));
+      changes.putRaw(
+          SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeys)));
+      changes.put(rootKeyRecordOf(target), TestCopyKeys.rootKeyRecord(rootKey));
       return changes;
     } finally {
       List.of(sourceRootKey, rootKey, rootKeys).forEach(key -> Arrays.fill(key, (byte) 0));
@@ -55,8 +57,10 @@ final class BarrierKeys {
   private static String rootKeyRecordOf(OpenSnapshot target) throws IOException {
     // Early versions of OpenBao use Vault's name.
     boolean hasVaultsName =
-        target.entries().containsKey(VAULT_ROOT_KEY)
-            && !target.entries().containsKey(OPENBAO_ROOT_KEY);
-    return ServerVersion.of(target).openBao() && !hasVaultsName ? OPENBAO_ROOT_KEY : VAULT_ROOT_KEY;
+        target.coreEntries().containsKey(VAULT_ROOT_KEY)
+            && !target.coreEntries().containsKey(OPENBAO_ROOT_KEY);
+    return ServerVersion.of(target).isOpenBao() && !hasVaultsName
+        ? OPENBAO_ROOT_KEY
+        : VAULT_ROOT_KEY;
   }
 }

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * A snapshot's storage entries, with some added, replaced or removed. The other entries are only
  * re-encrypted if the result gets another keyring.
  */
-final class ChangedEntries implements RewrittenArchive.Entries {
+final class ChangedEntries implements RewrittenArchive.EntryWriter {
   private final OpenSnapshot snapshot;
   private final Optional<Keyring> newKeyring;
 
@@ -34,7 +34,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   /**
    * The writers of the new entries, by storage key or prefix, in the order of a snapshot archive.
    */
-  private final TreeMap<byte[], RewrittenArchive.Entries> added =
+  private final TreeMap<byte[], RewrittenArchive.EntryWriter> added =
       new TreeMap<>(Arrays::compareUnsigned);
 
   /**
@@ -52,7 +52,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   ChangedEntries(OpenSnapshot snapshot, Optional<Keyring> newKeyring) {
     this.newKeyring = newKeyring;
     // Keep damaged records: dropping a damaged policy, for example, would also drop its deny rules.
-    this.snapshot = KnownDamage.reveal(snapshot);
+    this.snapshot = KnownDamage.withDamagedRecords(snapshot);
   }
 
   void removeTokens(DroppedTokens dropped) {
@@ -64,12 +64,12 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    * are streamed for a whole prefix don't count.
    */
   boolean isDropped(String key) {
-    return isRemoved(key) && !addedBytes.containsKey(key);
+    return isRemovedOrReplaced(key) && !addedBytes.containsKey(key);
   }
 
   /** Removes one entry, or everything under a prefix if the key ends with a slash. */
   void remove(String key) {
-    if (isRemoved(key)) {
+    if (isRemovedOrReplaced(key)) {
       return;
     }
     if (key.endsWith("/")) {
@@ -83,10 +83,10 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    * Adds or replaces an entry with a value that is stored as given, without encrypting it. An empty
    * {@code Optional} removes the entry.
    */
-  void replace(String key, Optional<byte[]> value) {
+  void putRaw(String key, Optional<byte[]> value) {
     remove(key);
     if (value.isPresent()) {
-      replace(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
+      putStreamed(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
       addedBytes.put(key, value.get().length);
     }
   }
@@ -100,9 +100,9 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    * Replaces everything under a storage prefix with new entries. The new entries are streamed when
    * the archive is written, because they may not fit in memory.
    */
-  void replace(String folder, RewrittenArchive.Entries entries) {
-    remove(folder);
-    added.put(folder.getBytes(StandardCharsets.UTF_8), entries);
+  void putStreamed(String prefix, RewrittenArchive.EntryWriter entries) {
+    remove(prefix);
+    added.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
   }
 
   /**
@@ -110,7 +110,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    * storage key.
    */
   void put(String key, byte[] content) {
-    replace(key, Optional.of(newKeyring.orElse(snapshot.keyring()).encrypt(key, content)));
+    putRaw(key, Optional.of(newKeyring.orElse(snapshot.keyring()).encrypt(key, content)));
   }
 
   void put(String key, JsonObject content) {
@@ -123,11 +123,11 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    */
   void takeFrom(OpenSnapshot target, Collection<String> keys) throws IOException {
     for (String key : keys) {
-      byte[] stored = target.entries().get(key);
+      byte[] stored = target.coreEntries().get(key);
       if (stored != null && Keyring.isEncrypted(stored)) {
         put(key, target.keyring().decrypt(key, stored));
       } else {
-        replace(key, Optional.ofNullable(stored));
+        putRaw(key, Optional.ofNullable(stored));
       }
     }
   }
@@ -140,7 +140,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
    * Returns whether the snapshot's original entry with this storage key is left out of the result,
    * because it was removed or replaced.
    */
-  boolean isRemoved(String key) {
+  boolean isRemovedOrReplaced(String key) {
     if (tokens.isPresent() && tokens.get().contains(key)) {
       return true;
     }
@@ -160,7 +160,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   }
 
   private void write(OutputStream out, Optional<Keyring> keyring) throws IOException {
-    TreeMap<byte[], RewrittenArchive.Entries> pending = new TreeMap<>(added);
+    TreeMap<byte[], RewrittenArchive.EntryWriter> pending = new TreeMap<>(added);
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();
@@ -168,16 +168,16 @@ final class ChangedEntries implements RewrittenArchive.Entries {
         while (!pending.isEmpty() && Arrays.compareUnsigned(pending.firstKey(), keyBytes) < 0) {
           pending.pollFirstEntry().getValue().writeTo(out);
         }
-        if (!isRemoved(key)) {
+        if (!isRemovedOrReplaced(key)) {
           RewrittenArchive.writeEntry(
               out,
               keyring.isPresent()
                   ? keyring.get().reencrypt(reader, snapshot.keyring())
-                  : reader.entry());
+                  : reader.serializedEntry());
         }
       }
     }
-    for (RewrittenArchive.Entries last : pending.values()) {
+    for (RewrittenArchive.EntryWriter last : pending.values()) {
       last.writeTo(out);
     }
   }

@@ -32,19 +32,19 @@ record DataFilter(
     Plugin.Catalog plugins,
     ChangedEntries changes,
     RewriteReport report,
-    Dependents dependents) {
-  private static final Pattern MOUNT_FOLDER =
+    OrphanedQuotasAndLeases orphans) {
+  private static final Pattern MOUNT_PREFIX =
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
   private static final String LEASES = "expire/id/";
-  private static final String CONNECTING =
+  private static final String CONTACTS_EXTERNAL_HEADING =
       "Mounts that aren't loaded, because they could contact external systems";
 
   private record KeptMount(String namespace, Mount mount) {}
 
   void applyFor(OpenSnapshot target) throws IOException {
     ServerVersion server = ServerVersion.of(target);
-    boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
+    boolean sameProduct = server.isOpenBao() == ServerVersion.of(snapshot).isOpenBao();
     Optional<ProductConversion> conversion =
         sameProduct
             ? Optional.empty()
@@ -52,8 +52,8 @@ record DataFilter(
     if (purpose == Purpose.ISOLATED) {
       changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
       changes.remove("core/plugin-runtime-catalog/");
-      if (!snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
-        report.addLeftOut(CONNECTING, "sys/plugins/");
+      if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
+        report.addLeftOut(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
       }
     } else if (conversion.isPresent()) {
       conversion.get().convertCatalog(snapshot);
@@ -63,44 +63,46 @@ record DataFilter(
           "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
     }
     Map<String, KeptMount> kept = filterNamespaces(server);
-    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
+    kept.putAll(filterMounts("", "", new MountTables(target, "").areSingleEntries(), sameProduct));
     for (KeptMount each : kept.values()) {
-      conversion.ifPresent(
-          products -> products.convert(each.mount(), each.namespace() + each.mount().path()));
+      conversion.ifPresent(products ->
+          products.reportUnsupportedTuning(each.mount(), each.namespace() + each.mount().path()));
     }
     filterEntries(kept, conversion);
   }
 
   private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
-    Set<String> keptFolders = new HashSet<>();
-    for (Map.Entry<String, String> namespace : Namespace.folders(snapshot).entrySet()) {
+    Set<String> keptPrefixes = new HashSet<>();
+    for (Map.Entry<String, String> namespace :
+        Namespace.storagePrefixesByPath(snapshot).entrySet()) {
       String path = namespace.getKey();
-      if (!server.openBao()) {
+      if (!server.isOpenBao()) {
         report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
-        dependents.addLeftOut(path);
-      } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
-        keptFolders.add(namespace.getValue());
+        orphans.addLeftOut(path);
+      } else if (!Namespace.hasSeparateKeyring(snapshot, namespace.getValue())) {
+        keptPrefixes.add(namespace.getValue());
         kept.putAll(filterMounts(path, namespace.getValue(), false, true));
       } else if (purpose == Purpose.MOVE) {
-        report.addTask("After the restore, unseal these namespaces with their own keys", path);
+        report.addManualStep(
+            "After the restore, unseal these namespaces with their own keys", path);
       } else {
         // A copy must not get leases and static roles, and they can't be found without the
         // namespace's own unseal keys. So leave out the whole namespace.
         report.addLeftOut("Namespaces with their own unseal keys", path);
-        dependents.addLeftOut(path);
+        orphans.addLeftOut(path);
       }
     }
-    if (server.openBao() && purpose == Purpose.MOVE) {
+    if (server.isOpenBao() && purpose == Purpose.MOVE) {
       return kept;
     }
     // Remove every namespace that isn't kept. Find the namespaces by their storage keys, which also
     // reveal those whose parent namespace can't be decrypted.
-    for (String key : snapshot.entries().keySet()) {
-      String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
-      if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
+    for (String key : snapshot.coreEntries().keySet()) {
+      String prefix = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
+      if (key.contains(Namespace.CHILD_RECORDS_PREFIX) && !keptPrefixes.contains(prefix)) {
         changes.remove(key);
-        changes.remove(folder);
+        changes.remove(prefix);
       }
     }
     return kept;
@@ -111,40 +113,42 @@ record DataFilter(
    * the remaining mounts by storage prefix.
    */
   private Map<String, KeptMount> filterMounts(
-      String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
+      String namespace, String prefix, boolean vaultsForm, boolean sameProduct) throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
-    MountTables tables = new MountTables(snapshot, folder);
+    MountTables tables = new MountTables(snapshot, prefix);
     List<Mount> mounts = tables.mounts();
     for (Mount mount : mounts) {
       String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
-      if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
-        kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
+      if ((sameProduct && !mount.isUserMounted()) || canRun(mount)) {
+        kept.put(prefix + mount.storagePrefix(), new KeptMount(namespace, mount));
         if (purpose == Purpose.COPY
             && !mount.isAuthMethod()
-            && mount.hasUserData()
+            && mount.isUserMounted()
             && !mount.isSelfContained()) {
-          report.addTask(
+          report.addManualStep(
               "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
               namespace + mount.path());
         }
-        if (mount.hasUserData() && !mount.isBuiltIn()) {
+        if (mount.isUserMounted() && !mount.needsNoCatalogEntry()) {
           checkPlugin(Plugin.of(mount), namespace + mount.path());
         }
         continue;
       }
-      changes.remove(folder + mount.folder());
-      dependents.addLeftOut(namespace + mount.path());
-      changes.remove(folder + "sys/" + LEASES + mount.path());
-      if (mount.hasUserData()) {
+      changes.remove(prefix + mount.storagePrefix());
+      orphans.addLeftOut(namespace + mount.path());
+      changes.remove(prefix + "sys/" + LEASES + mount.path());
+      if (mount.isUserMounted()) {
         report.addLeftOut(
-            purpose == Purpose.ISOLATED ? CONNECTING : "Mounts that this cluster has no plugin for",
+            purpose == Purpose.ISOLATED
+                ? CONTACTS_EXTERNAL_HEADING
+                : "Mounts that this cluster has no plugin for",
             name);
       }
     }
     if (purpose != Purpose.MOVE) {
-      removeTokens(folder, mounts);
+      removeTokens(prefix, mounts);
     }
-    mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
+    mounts.removeIf(mount -> !kept.containsKey(prefix + mount.storagePrefix()));
     new MountTableWriter(tables, changes).write(mounts, vaultsForm);
     return kept;
   }
@@ -153,12 +157,12 @@ record DataFilter(
    * Removes a namespace's tokens, which are stored in full and also work in the source cluster.
    * Their cubbyholes go too, because wrapped responses can contain further tokens.
    */
-  private void removeTokens(String folder, List<Mount> mounts) {
+  private void removeTokens(String prefix, List<Mount> mounts) {
     List.of("id/", "accessor/", "parent/")
-        .forEach(index -> changes.remove(folder + "sys/token/" + index));
+        .forEach(index -> changes.remove(prefix + "sys/token/" + index));
     mounts.stream()
-        .filter(mount -> mount.rootType().equals("cubbyhole"))
-        .forEach(mount -> changes.remove(folder + mount.folder()));
+        .filter(mount -> mount.typeWithoutNsPrefix().equals("cubbyhole"))
+        .forEach(mount -> changes.remove(prefix + mount.storagePrefix()));
   }
 
   private boolean canRun(Mount mount) {
@@ -168,44 +172,46 @@ record DataFilter(
     // The target can also run an external plugin that only the snapshot registers, because the
     // restore includes the plugin catalog.
     String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
-    return mount.isBuiltIn()
+    return mount.needsNoCatalogEntry()
         || !plugins.versions(mount.plugin()).isEmpty()
-        || snapshot.entries().containsKey(registration)
-        || !snapshot.keys(registration + "/").isEmpty();
+        || snapshot.coreEntries().containsKey(registration)
+        || !snapshot.coreKeysUnder(registration + "/").isEmpty();
   }
 
   /**
    * Returns the plugin in the version that the snapshot's catalog pins. If there is no pin, or the
    * pin isn't restored, returns the plugin unchanged.
    */
-  private Plugin pinned(Plugin plugin) throws IOException {
+  private Plugin withPinnedVersion(Plugin plugin) throws IOException {
     String pin = Plugin.PINS + plugin.name();
-    if (changes.isRemoved(pin)) {
+    if (changes.isRemovedOrReplaced(pin)) {
       return plugin;
     }
     return snapshot
-        .json(pin)
+        .coreJson(pin)
         .flatMap(entry -> Json.text(entry, "version"))
         .map(version -> new Plugin(plugin.name(), version))
         .orElse(plugin);
   }
 
   private void checkPlugin(Plugin mounted, String path) throws IOException {
-    Plugin plugin = pinned(mounted);
+    Plugin plugin = withPinnedVersion(mounted);
     Optional<String> file =
-        snapshot.json(plugin.registration()).flatMap(entry -> Json.line(entry, "command"));
+        snapshot
+            .coreJson(plugin.registration())
+            .flatMap(entry -> Json.printableText(entry, "command"));
     if (file.isPresent() && plugins.has(plugin)) {
-      report.addNeed(
+      report.addExternalRequirement(
           "Each node needs the binary of the registered plugin %s, used by"
               .formatted(plugin.title()),
           path);
-    } else if (file.isPresent() && !changes.isRemoved(plugin.registration())) {
-      report.addTask(
+    } else if (file.isPresent() && !changes.isRemovedOrReplaced(plugin.registration())) {
+      report.addManualStep(
           "Install the plugin %s on each node with the file name %s. It is used by"
               .formatted(plugin.title(), file.get()),
           path);
     } else if (!plugins.has(plugin)) {
-      report.addTask(
+      report.addManualStep(
           "Install the plugin %s on each node and register it. It is used by"
               .formatted(plugin.title()),
           path);
@@ -230,11 +236,11 @@ record DataFilter(
       EntryReader reader, Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
       throws IOException {
     String key = reader.key();
-    dependents.filterRateLimit(reader);
+    orphans.filterRateLimit(reader);
     if (purpose == Purpose.MOVE) {
-      dependents.nameLease(key);
+      orphans.reportIfOrphanedLease(key);
     }
-    Matcher folder = MOUNT_FOLDER.matcher(key);
+    Matcher folder = MOUNT_PREFIX.matcher(key);
     KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
     if (owner == null) {
       conversion.ifPresent(products -> products.convertOther(key));
@@ -256,7 +262,7 @@ record DataFilter(
           entry.pathIn("config/"));
     }
     if (purpose != Purpose.MOVE) {
-      filterForCopy(owner.namespace(), entry);
+      filterUnlessMove(owner.namespace(), entry);
     }
     if (conversion.isPresent()) {
       conversion.get().convert(entry);
@@ -268,14 +274,14 @@ record DataFilter(
    * copy would delete the source cluster's database and cloud users, or change their passwords. An
    * isolated copy also loses its login MFA, which can contact external systems.
    */
-  private void filterForCopy(String namespace, MountEntry entry) {
+  private void filterUnlessMove(String namespace, MountEntry entry) {
     if (entry.is("system", LEASES)) {
-      changes.remove(entry.folder() + "expire/");
+      changes.remove(entry.storagePrefix() + "expire/");
       // Report only the first segments of the lease's path, because the rest differs for each user
       // or role.
       String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
-    } else if (entry.mount().isOwnWork(entry.name())) {
+    } else if (entry.mount().triggersExternalChanges(entry.name())) {
       changes.remove(entry.key());
       if (entry.name().startsWith("static-role")) {
         report.addLeftOut(
@@ -284,7 +290,7 @@ record DataFilter(
       }
     } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {
       changes.remove(entry.key());
-      report.addLeftOut(CONNECTING, namespace + "identity/mfa/");
+      report.addLeftOut(CONTACTS_EXTERNAL_HEADING, namespace + "identity/mfa/");
     }
   }
 }

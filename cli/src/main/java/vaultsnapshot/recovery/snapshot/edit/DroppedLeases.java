@@ -19,7 +19,7 @@ public record DroppedLeases(List<DamagedRecord> leases) {
     }
     Set<String> keys = leases.stream().map(DamagedRecord::key).collect(Collectors.toSet());
     DroppedTokens tokens = DroppedTokens.ofLeases(snapshot, keys::contains);
-    return snapshot.reading(
+    return snapshot.withArchive(
         new FilteredArchive(snapshot.archive(), key -> keys.contains(key) || tokens.contains(key)));
   }
 
@@ -32,7 +32,7 @@ public record DroppedLeases(List<DamagedRecord> leases) {
   }
 
   /** Returns the dropped leases of dynamic secrets, whose credentials no server will revoke. */
-  public List<DamagedRecord> ofCredentials() {
+  public List<DamagedRecord> dynamicSecretLeases() {
     return leases.stream().filter(lease -> !DroppedTokens.isTokenLease(lease.key())).toList();
   }
 }

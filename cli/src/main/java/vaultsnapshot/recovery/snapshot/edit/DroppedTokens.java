@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -26,7 +26,7 @@ final class DroppedTokens {
   private static final String LEASES = "sys/expire/id/";
   private static final String TOKENS = "sys/token/id/";
   private static final String PARENTS = "sys/token/parent/";
-  private static final Pattern FOLDERS =
+  private static final Pattern TOKEN_PREFIXES =
       Pattern.compile("(namespaces/[^/]+/)?sys/(token/(id|accessor|parent)|expire/id)/");
 
   /**
@@ -36,7 +36,7 @@ final class DroppedTokens {
   private static final Pattern HASH = Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
 
   private final OpenSnapshot snapshot;
-  private final List<String> namespaces = new ArrayList<>(List.of(""));
+  private final List<String> namespacePrefixes = new ArrayList<>(List.of(""));
 
   /**
    * The salted hashes of the dropped tokens and their accessors. Only the first 64 bits of each
@@ -46,9 +46,9 @@ final class DroppedTokens {
 
   private DroppedTokens(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
-    for (String folder : Namespace.folders(snapshot).values()) {
-      if (!Namespace.hasOwnKeys(snapshot, folder)) {
-        namespaces.add(folder);
+    for (String prefix : Namespace.storagePrefixesByPath(snapshot).values()) {
+      if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
+        namespacePrefixes.add(prefix);
       }
     }
   }
@@ -76,7 +76,7 @@ final class DroppedTokens {
    */
   boolean contains(String key) {
     return !hashes.isEmpty()
-        && FOLDERS.matcher(key).lookingAt()
+        && TOKEN_PREFIXES.matcher(key).lookingAt()
         && hashIn(key).filter(hashes::contains).isPresent();
   }
 
@@ -109,9 +109,9 @@ final class DroppedTokens {
 
   private void addTokens(Predicate<Long> byHash, Predicate<JsonObject> byContent)
       throws IOException {
-    for (String namespace : namespaces) {
+    for (String namespace : namespacePrefixes) {
       String saltKey = namespace + RootTokens.SALT;
-      byte[] salt = snapshot.getAll(Set.of(saltKey)).get(saltKey);
+      byte[] salt = snapshot.readAll(Set.of(saltKey)).get(saltKey);
       snapshot.scan(
           List.of(namespace + TOKENS),
           (key, content) -> {
@@ -121,7 +121,7 @@ final class DroppedTokens {
             if (token.isPresent()) {
               hashes.add(hash.orElseThrow());
               if (salt != null) {
-                hashIn(TokenNames.of(salt, Json.text(token.get(), "accessor").orElse("")))
+                hashIn(SaltedTokenIds.hashOf(salt, Json.text(token.get(), "accessor").orElse("")))
                     .ifPresent(hashes::add);
               }
             }
@@ -129,7 +129,8 @@ final class DroppedTokens {
     }
   }
 
-  private static Optional<JsonObject> read(String key, Content<byte[]> token) throws IOException {
+  private static Optional<JsonObject> read(String key, LazyContent<byte[]> token)
+      throws IOException {
     try {
       return Optional.of(StoredJson.parse(key, token.read()));
     } catch (DamagedArchiveException damaged) {
@@ -138,8 +139,9 @@ final class DroppedTokens {
     }
   }
 
-  private void scan(String folder, OpenSnapshot.Visitor visitor) throws IOException {
-    snapshot.scan(namespaces.stream().map(namespace -> namespace + folder).toList(), visitor);
+  private void scan(String prefix, OpenSnapshot.Visitor visitor) throws IOException {
+    snapshot.scan(
+        namespacePrefixes.stream().map(namespace -> namespace + prefix).toList(), visitor);
   }
 
   private static Optional<Long> hashIn(String key) {

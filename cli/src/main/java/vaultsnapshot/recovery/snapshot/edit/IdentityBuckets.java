@@ -29,18 +29,18 @@ final class IdentityBuckets {
    * @throws ExplainedException if an entity or group has changed since the plan was made, or would
    *     share its name or an alias with another identity, for example after a login
    */
-  static Map<String, byte[]> with(OpenSnapshot paused, List<IdentityChange> changes)
+  static Map<String, byte[]> applyChanges(OpenSnapshot paused, List<IdentityChange> changes)
       throws IOException {
     Map<String, byte[]> buckets = new HashMap<>();
     for (Map.Entry<String, List<IdentityChange>> mount :
-        changes.stream().collect(Collectors.groupingBy(IdentityChange::folder)).entrySet()) {
-      String folder = mount.getKey();
-      IdentityStore before = IdentityStore.read(paused, folder);
+        changes.stream().collect(Collectors.groupingBy(IdentityChange::storagePrefix)).entrySet()) {
+      String prefix = mount.getKey();
+      IdentityStore before = IdentityStore.read(paused, prefix);
       IdentityStore after = before.with(mount.getValue());
       Set<String> duplicates = after.duplicates();
       for (IdentityChange change : mount.getValue()) {
         if (!change.appliesTo(before.get(change.id())) || duplicates.contains(change.id())) {
-          throw SnapshotMerge.changedSincePlan(change.item());
+          throw SnapshotMerge.changedSincePlanError(change.itemPath());
         }
       }
       for (IdentityBucket.Kind kind : IdentityBucket.Kind.values()) {
@@ -49,13 +49,13 @@ final class IdentityBuckets {
                 .map(IdentityChange::id)
                 .filter(id ->
                     storedIn(kind, before, id).isPresent() || storedIn(kind, after, id).isPresent())
-                .collect(Collectors.groupingBy(id -> folder + kind.nameFor(id)));
-        Map<String, byte[]> stored = paused.getAll(idsByKey.keySet());
+                .collect(Collectors.groupingBy(id -> prefix + kind.nameFor(id)));
+        Map<String, byte[]> stored = paused.readAll(idsByKey.keySet());
         for (Map.Entry<String, List<String>> ids : idsByKey.entrySet()) {
           String key = ids.getKey();
           IdentityBucket bucket = IdentityBucket.read(key, stored.getOrDefault(key, new byte[0]));
           ids.getValue().forEach(id -> bucket.put(kind, id, storedIn(kind, after, id)));
-          buckets.put(key, bucket.toBytes(key.substring(folder.length())));
+          buckets.put(key, bucket.toBytes(key.substring(prefix.length())));
         }
       }
     }

@@ -16,11 +16,11 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * snapshot. With two mounts on one path, the cluster would seal itself and never become active
  * again.
  *
- * @param remains the current mounts at the same path that the recovered mount can replace, because
- *     they are empty or tainted (partly disabled)
+ * @param replaceableMounts the current mounts at the same path that the recovered mount can
+ *     replace, because they are empty or tainted (partly disabled)
  * @param obstacles an error message, with advice, for each conflict that blocks the recovery
  */
-public record MountConflicts(List<NamespacedMount> remains, List<String> obstacles) {
+public record MountConflicts(List<NamespacedMount> replaceableMounts, List<String> obstacles) {
   /**
    * Finds the mounts and namespaces in the current cluster that conflict with a mount being
    * recovered.
@@ -38,19 +38,21 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
         continue;
       }
       if (other.pathText().equals(path)) {
-        if (other.entry().isHalfRemoved() || current.home(other).isEmpty(other.entry())) {
+        if (other.entry().isTainted()
+            || current.namespaceContaining(other).isEmpty(other.entry())) {
           remains.add(other);
         } else {
-          obstacles.add(inUse(other, current.countLeases(other), takesItems(other, added)));
+          obstacles.add(
+              inUse(other, current.countLeases(other), canRecoverItemsInto(other, added)));
         }
       } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
         obstacles.add(
-            Printable.line(
+            Printable.escapeLine(
                 "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use '%s move'."
                     .formatted(added.entry().path(), other.pathText(), commandFor(other.entry()))));
       } else if (overlap(other.pathText(), path)) {
         obstacles.add(
-            overlapping(other.pathText(), path)
+            overlapMessage(other.pathText(), path)
                 + " Move the existing mount with '%s move', then retry."
                     .formatted(commandFor(other.entry())));
       }
@@ -58,7 +60,7 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     for (String namespace : current.snapshot().namespaces()) {
       if (!added.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
         obstacles.add(
-            overlapping("the namespace " + namespace, path)
+            overlapMessage("the namespace " + namespace, path)
                 + " To read the mount's data without deleting that namespace, run 'vault-snapshot open'.");
       }
     }
@@ -73,8 +75,8 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
         .namespace(mount.namespace())
-        .map(Namespace::folder)
-        .equals(Optional.of(older.home(mount).folder()));
+        .map(Namespace::storagePrefix)
+        .equals(Optional.of(older.namespaceContaining(mount).storagePrefix()));
   }
 
   private static boolean overlap(String one, String other) {
@@ -86,10 +88,10 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
    * has its path. A recreated mount has different encryption keys and salts, so this works only for
    * the engine types whose items are recovered through the API.
    */
-  private static boolean takesItems(NamespacedMount current, NamespacedMount original) {
+  private static boolean canRecoverItemsInto(NamespacedMount current, NamespacedMount original) {
     return current.uuid().equals(original.uuid())
         || (current.entry().type().equals(original.entry().type())
-            && original.entry().rootType().matches("kv|generic|transit|pki"));
+            && original.entry().typeWithoutNsPrefix().matches("kv|generic|transit|pki"));
   }
 
   /**
@@ -110,7 +112,7 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
       %s disable%s %s\
     """
         .formatted(
-            Printable.line(entry.path()),
+            Printable.escapeLine(entry.path()),
             entry.isAuthMethod() ? "tokens" : "leases",
             leases,
             takesItems
@@ -129,8 +131,8 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     return entry.isAuthMethod() ? "vault auth" : "vault secrets";
   }
 
-  private static String overlapping(String other, String path) {
-    return Printable.line(
+  private static String overlapMessage(String other, String path) {
+    return Printable.escapeLine(
         "Can't recover the mount %s, because its path overlaps %s.".formatted(path, other));
   }
 }

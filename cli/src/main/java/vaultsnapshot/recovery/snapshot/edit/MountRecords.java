@@ -24,15 +24,15 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  */
 final class MountRecords {
   private final OpenSnapshot older;
-  private final Keyring cluster;
-  private final List<String> folders;
+  private final Keyring clusterKeyring;
+  private final List<String> prefixes;
   private final Set<String> leftOut;
-  private final Map<String, byte[]> marked;
+  private final Map<String, byte[]> valuesMarkedForRotation;
 
   /**
    * The records in a temporary file, by their mount's storage prefix, once they are re-encrypted.
    */
-  private final Map<String, RewrittenArchive.Entries> staged = new HashMap<>();
+  private final Map<String, RewrittenArchive.EntryWriter> staged = new HashMap<>();
 
   private final long sizeBytes;
   private byte[] hash;
@@ -40,28 +40,28 @@ final class MountRecords {
   /**
    * Reads the records once, to get their size and hash.
    *
-   * @param folders the storage prefixes of the mounts
+   * @param prefixes the storage prefixes of the mounts
    * @param leftOut the storage keys of the records that aren't recovered
-   * @param marked the encrypted values that replace those of static roles and library check-outs,
-   *     by storage key. They are marked as needing a rotation
+   * @param valuesMarkedForRotation the encrypted values that replace those of static roles and
+   *     library check-outs, by storage key. They are marked as needing a rotation
    */
   MountRecords(
       OpenSnapshot older,
-      Keyring cluster,
-      List<String> folders,
+      Keyring clusterKeyring,
+      List<String> prefixes,
       Set<String> leftOut,
-      Map<String, byte[]> marked)
+      Map<String, byte[]> valuesMarkedForRotation)
       throws IOException {
     this.older = older;
-    this.cluster = cluster;
-    this.folders = EntryReader.inStoredOrder(folders);
+    this.clusterKeyring = clusterKeyring;
+    this.prefixes = EntryReader.inStoredOrder(prefixes);
     this.leftOut = leftOut;
-    this.marked = marked;
+    this.valuesMarkedForRotation = valuesMarkedForRotation;
     RewrittenArchive.CountingOutputStream size = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
-      for (String folder : this.folders) {
-        copy(reader, folder, EntryReader::entry, new DigestOutputStream(size, digest));
+      for (String prefix : this.prefixes) {
+        copy(reader, prefix, EntryReader::serializedEntry, new DigestOutputStream(size, digest));
       }
     }
     sizeBytes = size.count();
@@ -82,19 +82,19 @@ final class MountRecords {
    * the cluster can decrypt.
    */
   void reencryptInto(StagedFile file) throws IOException {
-    if (cluster.contains(older.keyring())) {
+    if (clusterKeyring.contains(older.keyring())) {
       return;
     }
     file.requireSpace(sizeBytes);
     MessageDigest digest = Sha256.newDigest();
     OutputStream out = new BufferedOutputStream(new DigestOutputStream(file, digest), 1 << 16);
     try (EntryReader reader = new EntryReader(older.archive().open())) {
-      for (String folder : folders) {
+      for (String prefix : prefixes) {
         long start = file.sizeBytes();
-        copy(reader, folder, this::forCluster, out);
+        copy(reader, prefix, this::forCluster, out);
         out.flush();
         long length = file.sizeBytes() - start;
-        staged.put(folder, to -> transfer(file.openAt(start), length, to));
+        staged.put(prefix, to -> transfer(file.openAt(start), length, to));
       }
     }
     hash = digest.digest();
@@ -102,25 +102,27 @@ final class MountRecords {
 
   private byte[] forCluster(EntryReader record) {
     // Don't go by the term: in a copy, or after a rollback, one term has two different keys.
-    return cluster.canDecrypt(record) ? record.entry() : cluster.reencrypt(record, older.keyring());
+    return clusterKeyring.canDecrypt(record)
+        ? record.serializedEntry()
+        : clusterKeyring.reencrypt(record, older.keyring());
   }
 
-  void writeTo(String folder, OutputStream out) throws IOException {
-    if (!cluster.contains(older.keyring())) {
-      Objects.requireNonNull(staged.get(folder), "The records weren't re-encrypted").writeTo(out);
+  void writeTo(String prefix, OutputStream out) throws IOException {
+    if (!clusterKeyring.contains(older.keyring())) {
+      Objects.requireNonNull(staged.get(prefix), "The records weren't re-encrypted").writeTo(out);
       return;
     }
     try (EntryReader reader = new EntryReader(older.archive().open())) {
-      copy(reader, folder, EntryReader::entry, out);
+      copy(reader, prefix, EntryReader::serializedEntry, out);
     }
   }
 
   private void copy(
-      EntryReader reader, String folder, Function<EntryReader, byte[]> entry, OutputStream to)
+      EntryReader reader, String prefix, Function<EntryReader, byte[]> entry, OutputStream to)
       throws IOException {
-    while (reader.next(folder)) {
+    while (reader.next(prefix)) {
       if (!leftOut.contains(reader.key())) {
-        byte[] value = marked.get(reader.key());
+        byte[] value = valuesMarkedForRotation.get(reader.key());
         if (value == null) {
           RewrittenArchive.writeEntry(to, entry.apply(reader));
         } else {

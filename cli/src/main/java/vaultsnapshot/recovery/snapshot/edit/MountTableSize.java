@@ -44,15 +44,15 @@ public record MountTableSize(int bytes, boolean isNew) {
     all.removeIf(mount -> paths.contains(mount.path()));
     all.addAll(added);
     ChangedEntries changes = new ChangedEntries(cluster);
-    new MountTableWriter(tables, changes).write(all, tables.haveVaultsForm());
-    return after(cluster, changes);
+    new MountTableWriter(tables, changes).write(all, tables.areSingleEntries());
+    return afterChanges(cluster, changes);
   }
 
-  static MountTableSize after(OpenSnapshot snapshot, ChangedEntries changes) {
+  static MountTableSize afterChanges(OpenSnapshot snapshot, ChangedEntries changes) {
     MountTableSize largest = new MountTableSize(0, false);
     for (String table : MountTables.TABLES) {
       Optional<Integer> written = changes.addedBytes(table);
-      int bytes = written.orElse(snapshot.entries().getOrDefault(table, new byte[0]).length);
+      int bytes = written.orElse(snapshot.coreEntries().getOrDefault(table, new byte[0]).length);
       if (bytes > largest.bytes()) {
         largest = new MountTableSize(bytes, written.isPresent());
       }

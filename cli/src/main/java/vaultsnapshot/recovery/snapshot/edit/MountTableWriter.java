@@ -30,13 +30,13 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
   }
 
   private void write(String table, List<Mount> wanted, boolean forVault) throws IOException {
-    String tableKey = tables.folder() + table;
+    String tableKey = tables.storagePrefix() + table;
     Map<String, List<Mount>> entries = tables.entries(table);
     // First update the entry that holds a whole table, which is Vault's format.
     List<Mount> before = entries.getOrDefault(tableKey, List.of());
     List<Mount> inTable =
         forVault ? wanted : before.stream().filter(Set.copyOf(wanted)::contains).toList();
-    boolean converted = forVault && !tables.haveVaultsForm();
+    boolean converted = forVault && !tables.areSingleEntries();
     if (converted || !inTable.equals(before)) {
       changes.put(tableKey, wholeTable(table, inTable, converted));
     }
@@ -50,12 +50,12 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
         changes.remove(key);
       }
     });
-    single.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.description()));
+    single.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.tableEntry()));
   }
 
   private static byte[] wholeTable(String table, List<Mount> mounts, boolean fromOpenBao)
       throws IOException {
-    List<JsonObject> all = mounts.stream().map(mount -> mount.description().deepCopy()).toList();
+    List<JsonObject> all = mounts.stream().map(mount -> mount.tableEntry().deepCopy()).toList();
     if (fromOpenBao) {
       all.forEach(mount -> mount.addProperty("namespace_id", "root"));
     }

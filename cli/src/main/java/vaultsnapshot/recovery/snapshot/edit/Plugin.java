@@ -32,7 +32,7 @@ public record Plugin(String name, String version) {
   }
 
   public static Plugin of(Mount mount) {
-    return new Plugin(mount.plugin(), Json.text(mount.description(), "plugin_version").orElse(""));
+    return new Plugin(mount.plugin(), Json.text(mount.tableEntry(), "plugin_version").orElse(""));
   }
 
   /**
@@ -60,7 +60,7 @@ public record Plugin(String name, String version) {
 
   /** Returns the plugin's name and version for messages. */
   public String title() {
-    return Printable.line((name.replaceFirst(".*?/", "") + " " + version).strip());
+    return Printable.escapeLine((name.replaceFirst(".*?/", "") + " " + version).strip());
   }
 
   /** The plugin catalog of a cluster. */

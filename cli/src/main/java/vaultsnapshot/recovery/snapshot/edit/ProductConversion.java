@@ -31,7 +31,7 @@ final class ProductConversion {
    * The storage keys and prefixes whose records are specific to Vault or OpenBao. They are removed,
    * because the target cluster writes its own.
    */
-  private static final List<String> OF_ONE_PRODUCT =
+  private static final List<String> PRODUCT_SPECIFIC_KEYS =
       List.of("core/root-key", "core/master", "core/versions/");
 
   private static final String LOCKED_USERS = "core/login/";
@@ -76,24 +76,24 @@ final class ProductConversion {
     this.target = target;
     this.changes = changes;
     this.report = report;
-    OF_ONE_PRODUCT.forEach(changes::remove);
+    PRODUCT_SPECIFIC_KEYS.forEach(changes::remove);
   }
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
   void convert(MountEntry entry) throws IOException {
-    nameOptions(entry);
+    reportUnsupportedOptions(entry);
     if (entry.is("transit", "policy/")) {
       convertTransitKey(entry);
     } else if (entry.is("system", "policy/")) {
       convertPolicy(entry);
-    } else if (entry.is("ssh", "") && !target.openBao()) {
+    } else if (entry.is("ssh", "") && !target.isOpenBao()) {
       convertSsh(entry);
     } else if (entry.is("pki", "cel/")
         || entry.is("jwt", "cel/")
         || entry.is("oidc", "cel/")
         || entry.is("system", "external-keys/")) {
       leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
-    } else if (entry.is("database", "static-role/") && !changes.isRemoved(entry.key())) {
+    } else if (entry.is("database", "static-role/") && !changes.isRemovedOrReplaced(entry.key())) {
       replaceSchedule(entry);
     }
   }
@@ -103,7 +103,7 @@ final class ProductConversion {
    * number, because OpenBao never becomes active if its catalog has an entry that it can't read.
    */
   void convertCatalog(OpenSnapshot snapshot) throws IOException {
-    for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
+    for (String key : snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG)) {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
       Integer kind = PLUGIN_KINDS.get(name.replaceFirst("/.*", ""));
       if (key.startsWith(Plugin.PINS)) {
@@ -114,8 +114,8 @@ final class ProductConversion {
             key.replace(Plugin.PINS, "sys/plugins/pins/"));
       } else if (kind == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
-      } else if (!changes.isRemoved(key)) {
-        JsonObject registration = snapshot.json(key).orElseThrow();
+      } else if (!changes.isRemovedOrReplaced(key)) {
+        JsonObject registration = snapshot.coreJson(key).orElseThrow();
         registration.addProperty("type", kind);
         changes.put(key, registration);
       }
@@ -123,36 +123,42 @@ final class ProductConversion {
   }
 
   /** Reports the tuning options of a restored mount that the target doesn't support. */
-  void convert(Mount mount, String path) {
-    nameOptions(ProductOptions.MOUNT, Json.objectOrEmpty(mount.description(), "config"), path);
+  void reportUnsupportedTuning(Mount mount, String path) {
+    reportUnsupportedOptions(
+        ProductOptions.MOUNT, Json.objectOrEmpty(mount.tableEntry(), "config"), path);
   }
 
-  private void nameOptions(MountEntry entry) throws IOException {
-    boolean isKv2 = entry.mount().kind().equals(Mount.KV_V2);
-    if (isKv2 && !target.openBao() && entry.name().matches("[^/]+/(config|metadata/.+)")) {
+  private void reportUnsupportedOptions(MountEntry entry) throws IOException {
+    boolean isKv2 = entry.mount().typeAndVersion().equals(Mount.KV_V2);
+    if (isKv2 && !target.isOpenBao() && entry.name().matches("[^/]+/(config|metadata/.+)")) {
       boolean required =
           ProtobufMessage.read(
               entry.key(), entry.content().read(), KvMetadata::requiresMetadataCas);
-      nameOptions(ProductOptions.KV, Json.of("metadata_cas_required", required), entry.mountPath());
+      reportUnsupportedOptions(
+          ProductOptions.KV, Json.of("metadata_cas_required", required), entry.mountPath());
     }
-    Optional<ProductOptions.Place> place = ProductOptions.placeOf(target.openBao(), entry);
-    if (place.isPresent()) {
+    Optional<ProductOptions.EntryKind> entryKind =
+        ProductOptions.entryKindOf(target.isOpenBao(), entry);
+    if (entryKind.isPresent()) {
       JsonObject stored = entry.json();
-      String name = entry.name().substring(place.get().key().length());
+      String name = entry.name().substring(entryKind.get().key().length());
       // Report a PKI issuer by its name, if it has one, because users don't know the ID in its
       // storage key.
       String shown =
           entry.is("pki", "config/issuer/")
               ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
               : name;
-      nameOptions(place.get(), stored, entry.mountPath() + place.get().path() + shown);
+      reportUnsupportedOptions(
+          entryKind.get(), stored, entry.mountPath() + entryKind.get().path() + shown);
     }
   }
 
-  private void nameOptions(ProductOptions.Place place, JsonObject stored, String path) {
-    for (ProductOptions.Option option : ProductOptions.lostIn(target.openBao(), place, stored)) {
+  private void reportUnsupportedOptions(
+      ProductOptions.EntryKind entryKind, JsonObject stored, String path) {
+    for (ProductOptions.Option option :
+        ProductOptions.lostIn(target.isOpenBao(), entryKind, stored)) {
       if (option.widensAccess()) {
-        report.addWider(
+        report.addWidenedAccess(
             "%s doesn't support %s, so these items may allow requests that they used to deny. Review them"
                 .formatted(target, option.name()),
             path);
@@ -177,7 +183,7 @@ final class ProductConversion {
       account.keySet().removeAll(List.of("rotation_schedule", "rotation_window", "schedule"));
       account.addProperty("rotation_period", LONG_PERIOD.toNanos());
       changes.put(entry.key(), role);
-      report.addTask(
+      report.addManualStep(
           "OpenBao has no rotation_schedule, so these roles get a rotation_period of one"
               + " year. Set the period you need",
           entry.pathIn("static-roles/"));
@@ -191,10 +197,10 @@ final class ProductConversion {
   void convertOther(String key) {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
-      report.addWider(
+      report.addWidenedAccess(
           "User lockouts aren't restored, so locked-out users can log in again",
           "sys/locked-users");
-    } else if (key.startsWith(Namespace.WORKFLOWS)) {
+    } else if (key.startsWith(Namespace.WORKFLOWS_PREFIX)) {
       leaveOut(key, "sys/workflows/");
     }
   }
@@ -202,9 +208,9 @@ final class ProductConversion {
   private void convertTransitKey(MountEntry entry) throws IOException {
     JsonObject key = entry.json();
     JsonObject before = key.deepCopy();
-    if (!TransitBackups.convert(key, target.openBao())) {
+    if (!TransitBackups.convert(key, target.isOpenBao())) {
       leaveOut(entry.key(), entry.pathIn("keys/"));
-      changes.remove(entry.folder() + entry.name().replaceFirst("policy/", "archive/"));
+      changes.remove(entry.storagePrefix() + entry.name().replaceFirst("policy/", "archive/"));
       return;
     }
     if (!key.equals(before)) {
@@ -214,15 +220,15 @@ final class ProductConversion {
 
   private void convertPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json();
-    for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
+    for (String word : PolicyText.of(policy).unknownTo(target.isOpenBao())) {
       report.addRefusedPolicy(
           "These policies contain '%1$s', which %2$s can't parse, so it will reject tokens that use them. Rewrite them without '%1$s'. To read their text, run 'vault-snapshot open' with %3$s on your PATH"
-              .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
+              .formatted(word, target, target.isOpenBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
     // Vault always allows slashes in the values of a templated policy. Turn on the setting that
     // OpenBao needs to do the same.
-    if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
+    if (target.isOpenBao() && Json.flag(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
       report.addConverted(
@@ -242,7 +248,7 @@ final class ProductConversion {
       sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));
       changes.remove(entry.key());
     } else if (entry.name().matches("config/(issuers|migrationLog)")
-        && !changes.isRemoved(entry.key())) {
+        && !changes.isRemovedOrReplaced(entry.key())) {
       // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
       // Either record triggers the conversion, because config/issuers is missing if no CA was ever
       // the default.
@@ -257,21 +263,21 @@ final class ProductConversion {
   }
 
   private void keepDefaultSshIssuer(MountEntry settings) throws IOException {
-    String folder = settings.folder() + "config/";
+    String prefix = settings.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
-        .forEach(name -> changes.remove(folder + name));
+        .forEach(name -> changes.remove(prefix + name));
     defaultSshIssuer = List.of();
     String defaultId = Json.text(settings.json(), "default").orElse("");
     for (SshIssuer issuer : sshIssuers) {
       String id = issuer.id();
       String name = issuer.name().filter(text -> !text.isEmpty()).orElse(id);
       if (!id.equals(defaultId)) {
-        leaveOut(folder + "issuer/" + id, settings.mountPath() + "issuer/" + name);
+        leaveOut(prefix + "issuer/" + id, settings.mountPath() + "issuer/" + name);
         continue;
       }
       defaultSshIssuer = List.of(id, name);
-      changes.put(folder + "ca_public_key", Json.of("key", issuer.publicKey()));
-      changes.put(folder + "ca_private_key", Json.of("key", issuer.privateKey()));
+      changes.put(prefix + "ca_public_key", Json.of("key", issuer.publicKey()));
+      changes.put(prefix + "ca_private_key", Json.of("key", issuer.privateKey()));
     }
     sshIssuers.clear();
   }

@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
  */
 final class RecoveryKeys {
   private static final List<String> RECORDS =
-      List.of("core/recovery-config", SealEntries.RECOVERY_KEY, "core/recovery-keys-backup");
+      List.of("core/recovery-config", SealFingerprint.RECOVERY_KEY, "core/recovery-keys-backup");
 
   private RecoveryKeys() {}
 
@@ -41,7 +41,7 @@ final class RecoveryKeys {
   }
 
   private static Optional<byte[]> keyOf(OpenSnapshot snapshot) throws IOException {
-    byte[] stored = snapshot.entries().get(SealEntries.RECOVERY_KEY);
+    byte[] stored = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY);
     return stored == null
         ? Optional.empty()
         : snapshot.sealKeys().decryptWithAnyKey(new SealedMessage(stored));

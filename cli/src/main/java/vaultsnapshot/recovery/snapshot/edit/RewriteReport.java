@@ -12,21 +12,21 @@ import vaultsnapshot.core.text.Printable;
  * snapshot is rewritten for a restore.
  */
 public final class RewriteReport {
-  private final Map<String, Set<String>> wider = new TreeMap<>();
-  private final Map<String, Set<String>> needs = new TreeMap<>();
+  private final Map<String, Set<String>> widenedAccess = new TreeMap<>();
+  private final Map<String, Set<String>> externalRequirements = new TreeMap<>();
   private final Map<String, Set<String>> leftOut = new TreeMap<>();
-  private final Map<String, Set<String>> tasks = new TreeMap<>();
+  private final Map<String, Set<String>> manualSteps = new TreeMap<>();
   private final Map<String, Set<String>> converted = new TreeMap<>();
   private final Set<String> refusedPolicies = new TreeSet<>();
 
   /** Reports an item that grants more access in the target cluster than in the source cluster. */
-  void addWider(String reason, String path) {
-    wider.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
+  void addWidenedAccess(String reason, String path) {
+    widenedAccess.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports an item that needs something outside the snapshot, such as a file on each node. */
-  void addNeed(String need, String path) {
-    needs.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
+  void addExternalRequirement(String need, String path) {
+    externalRequirements.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports data or a setting that the target cluster doesn't get. */
@@ -35,8 +35,8 @@ public final class RewriteReport {
   }
 
   /** Reports an item that is restored, but works only after a manual step. */
-  void addTask(String task, String path) {
-    tasks.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
+  void addManualStep(String task, String path) {
+    manualSteps.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports an item whose settings were converted, so that it works as before. */
@@ -48,7 +48,7 @@ public final class RewriteReport {
    * Reports an ACL policy that the target cluster can't parse, with the manual step that fixes it.
    */
   void addRefusedPolicy(String task, String path) {
-    addTask(task, path);
+    addManualStep(task, path);
     refusedPolicies.add(path);
   }
 
@@ -60,16 +60,16 @@ public final class RewriteReport {
     return refusedPolicies;
   }
 
-  public List<String> wider() {
-    return lines(wider);
+  public List<String> widenedAccess() {
+    return lines(widenedAccess);
   }
 
   public List<String> converted() {
     return lines(converted);
   }
 
-  public List<String> needs() {
-    return lines(needs);
+  public List<String> externalRequirements() {
+    return lines(externalRequirements);
   }
 
   /** Returns one line for each reason why data isn't restored, with all affected paths. */
@@ -78,13 +78,14 @@ public final class RewriteReport {
   }
 
   /** Returns one line for each manual step that the user must take, with all affected paths. */
-  public List<String> tasks() {
-    return lines(tasks);
+  public List<String> manualSteps() {
+    return lines(manualSteps);
   }
 
   private static List<String> lines(Map<String, Set<String>> paths) {
     return paths.entrySet().stream()
-        .map(group -> Printable.line(group.getKey() + ": " + String.join(", ", group.getValue())))
+        .map(group ->
+            Printable.escapeLine(group.getKey() + ": " + String.join(", ", group.getValue())))
         .toList();
   }
 }

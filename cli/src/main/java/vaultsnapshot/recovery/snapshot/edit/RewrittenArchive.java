@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 public final class RewrittenArchive {
   private final OpenSnapshot original;
   private final OpenSnapshot target;
-  private final Entries entries;
+  private final EntryWriter entries;
 
   /**
    * The size of {@code state.bin}, which holds all storage entries, or 0 until it is first
@@ -46,7 +46,8 @@ public final class RewrittenArchive {
    *     the checksums
    * @throws IOException if the original snapshot has content that the CLI doesn't recognize
    */
-  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, Entries entries) throws IOException {
+  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, EntryWriter entries)
+      throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, original);
     this.original = original;
     this.target = target;
@@ -58,7 +59,7 @@ public final class RewrittenArchive {
    * Every call must write the same number of bytes.
    */
   @FunctionalInterface
-  interface Entries {
+  interface EntryWriter {
     void writeTo(OutputStream out) throws IOException;
 
     /** Makes writes of the same sizes as {@link #writeTo}, with any content. */
@@ -131,7 +132,7 @@ public final class RewrittenArchive {
     }
     String meta;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
-      JsonObject json = Json.object(reader.archive().metaJson()).orElseThrow();
+      JsonObject json = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }

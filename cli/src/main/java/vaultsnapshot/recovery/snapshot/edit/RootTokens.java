@@ -30,7 +30,8 @@ public final class RootTokens {
    * The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends
    * with the salted hash of a token or accessor.
    */
-  private static final List<String> FOLDERS = List.of("sys/expire/id/auth/token/", "sys/token/");
+  private static final List<String> TOKEN_PREFIXES =
+      List.of("sys/expire/id/auth/token/", "sys/token/");
 
   private static final Pattern STORED_NAME = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
 
@@ -39,31 +40,31 @@ public final class RootTokens {
   /**
    * The target cluster's root tokens that stay valid.
    *
-   * @param sharesOwnToken whether a copy keeps the caller's token although the source cluster has
-   *     it too
+   * @param sharesOperatorToken whether a copy keeps the caller's token although the source cluster
+   *     has it too
    */
-  public record Kept(List<Token> tokens, boolean sharesOwnToken) {}
+  public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 
-  static Kept keepAll(OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes)
+  static KeptTokens keepAll(OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes)
       throws IOException {
-    return new Kept(copy(recordsIn(target).values(), target, snapshot, changes), false);
+    return new KeptTokens(copy(recordsIn(target).values(), target, snapshot, changes), false);
   }
 
   /**
    * Keeps the root tokens that only the target has, and the caller's. A token's record contains the
    * token, so a copy would reveal those that it shares with its source.
    */
-  static Kept keepUnshared(
+  static KeptTokens keepUnshared(
       OpenSnapshot target,
       OpenSnapshot snapshot,
-      Optional<String> ownAccessor,
+      Optional<String> operatorAccessor,
       ChangedEntries changes,
       RewriteReport report)
       throws IOException {
-    byte[] salt = snapshot.content(SALT).orElseThrow();
+    byte[] salt = snapshot.coreContent(SALT).orElseThrow();
     Map<String, JsonObject> byNewKey = new HashMap<>();
     for (JsonObject record : recordsIn(target).values()) {
-      byNewKey.put(TOKENS + TokenNames.of(salt, field(record, "id")), record);
+      byNewKey.put(TOKENS + SaltedTokenIds.hashOf(salt, field(record, "id")), record);
     }
     Set<String> shared = new HashSet<>();
     snapshot.scan(byNewKey.keySet(), (key, _) -> shared.add(key));
@@ -73,7 +74,7 @@ public final class RootTokens {
       Token token = describe(record.getValue());
       if (!shared.contains(record.getKey())) {
         kept.add(record.getValue());
-      } else if (ownAccessor.equals(Optional.of(token.accessor()))) {
+      } else if (operatorAccessor.equals(Optional.of(token.accessor()))) {
         kept.add(record.getValue());
         sharesOwnToken = true;
       } else {
@@ -82,16 +83,17 @@ public final class RootTokens {
             token.accessor());
       }
     }
-    return new Kept(copy(kept, target, snapshot, changes), sharesOwnToken);
+    return new KeptTokens(copy(kept, target, snapshot, changes), sharesOwnToken);
   }
 
   private static List<Token> copy(
       Collection<JsonObject> tokens, OpenSnapshot from, OpenSnapshot to, ChangedEntries changes)
       throws IOException {
-    byte[] salt = from.content(SALT).orElseThrow();
-    Map<String, String> newNames = newNames(tokens, salt, to.content(SALT).orElseThrow());
+    byte[] salt = from.coreContent(SALT).orElseThrow();
+    Map<String, String> newNames =
+        newHashByOldHash(tokens, salt, to.coreContent(SALT).orElseThrow());
     from.scan(
-        FOLDERS,
+        TOKEN_PREFIXES,
         (key, content) -> {
           int name = key.lastIndexOf('/') + 1;
           if (!newNames.containsKey(key.substring(name))
@@ -104,7 +106,8 @@ public final class RootTokens {
             // A token's record also contains its parent token. If that is dropped, make it an
             // orphan.
             JsonObject token = StoredJson.parse(key, utf8(text));
-            if (!newNames.containsKey(TokenNames.of(salt, Json.text(token, "parent").orElse("")))) {
+            if (!newNames.containsKey(
+                SaltedTokenIds.hashOf(salt, Json.text(token, "parent").orElse("")))) {
               token.addProperty("parent", "");
               text = token.toString();
             }
@@ -119,7 +122,7 @@ public final class RootTokens {
   public record Token(String accessor, Instant createdAt) {}
 
   /** Returns the root tokens in a snapshot, by storage key. */
-  public static Map<String, Token> in(OpenSnapshot snapshot) throws IOException {
+  public static Map<String, Token> findAll(OpenSnapshot snapshot) throws IOException {
     Map<String, Token> tokens = new HashMap<>();
     recordsIn(snapshot).forEach((key, record) -> tokens.put(key, describe(record)));
     return tokens;
@@ -148,19 +151,19 @@ public final class RootTokens {
    * Maps the salted hash of each token, and of its accessor, to the hash that the same value has
    * with {@code newSalt}.
    */
-  private static Map<String, String> newNames(
+  private static Map<String, String> newHashByOldHash(
       Collection<JsonObject> tokens, byte[] salt, byte[] newSalt) throws IOException {
     Map<String, String> names = new HashMap<>();
     for (JsonObject token : tokens) {
       for (String value : List.of(field(token, "id"), field(token, "accessor"))) {
-        names.put(TokenNames.of(salt, value), TokenNames.of(newSalt, value));
+        names.put(SaltedTokenIds.hashOf(salt, value), SaltedTokenIds.hashOf(newSalt, value));
       }
     }
     return names;
   }
 
   private static String field(JsonObject token, String name) throws IOException {
-    return Json.text(token, name).orElseThrow(() -> StoredJson.unknownForm("A root token"));
+    return Json.text(token, name).orElseThrow(() -> StoredJson.unknownFormatError("A root token"));
   }
 
   private static String rename(String text, Map<String, String> newNames) {

@@ -32,14 +32,16 @@ final class RotatedRecords {
   static boolean isRotation(RecordChange change, SnapshotMounts cluster) throws IOException {
     NamespacedMount mount = cluster.byUuid(change.mountId()).orElse(null);
     if (mount == null
-        || !change.key().startsWith(cluster.folderOf(mount))
+        || !change.key().startsWith(cluster.storagePrefixOf(mount))
         || change.before().isEmpty()
         || change.after().isEmpty()) {
       return false;
     }
-    String name = change.key().substring(cluster.folderOf(mount).length());
+    String name = change.key().substring(cluster.storagePrefixOf(mount).length());
     return isRotation(
-        mount.entry().rootType() + "/" + name, change.before().get(), change.after().get());
+        mount.entry().typeWithoutNsPrefix() + "/" + name,
+        change.before().get(),
+        change.after().get());
   }
 
   /**
@@ -49,16 +51,19 @@ final class RotatedRecords {
    */
   static boolean isRotation(String record, byte[] own, byte[] newer) throws IOException {
     if (record.matches("transit/(policy|archive)/[^/]+")) {
-      return isRotatedKey(setFields(record, own), setFields(record, newer));
+      return isRotatedKey(
+          parseWithoutUnsetFields(record, own), parseWithoutUnsetFields(record, newer));
     }
     if (record.matches("database/(config|static-role)/[^/]+")) {
       return Json.isIdentical(
-          withoutPassword(setFields(record, own)), withoutPassword(setFields(record, newer)));
+          withoutPassword(parseWithoutUnsetFields(record, own)),
+          withoutPassword(parseWithoutUnsetFields(record, newer)));
     }
     return false;
   }
 
-  private static JsonObject setFields(String record, byte[] content) throws IOException {
+  private static JsonObject parseWithoutUnsetFields(String record, byte[] content)
+      throws IOException {
     return Upgrades.withoutUnsetFields(StoredJson.parse(record, content)).getAsJsonObject();
   }
 

@@ -53,11 +53,11 @@ record VersionGuard(ServerVersion snapshot, ServerVersion cluster) {
   private static String firstOf(Set<String> paths) {
     String first = String.join(", ", paths.stream().limit(MAX_PATHS).toList());
     int more = paths.size() - MAX_PATHS;
-    return Printable.line(more > 0 ? "%s and %d more".formatted(first, more) : first);
+    return Printable.escapeLine(more > 0 ? "%s and %d more".formatted(first, more) : first);
   }
 
   private void requireSameProduct() throws ExplainedException {
-    if (snapshot.openBao() != cluster.openBao()) {
+    if (snapshot.isOpenBao() != cluster.isOpenBao()) {
       throw new ExplainedException(
           "The snapshot comes from %s, but the cluster runs %s. From a different product, you can recover only KV secrets, policies, CAs, and transit keys that the cluster doesn't have. For other items, use a snapshot from the cluster's own product."
               .formatted(snapshot, cluster));

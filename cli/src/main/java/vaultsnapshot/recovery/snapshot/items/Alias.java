@@ -18,7 +18,7 @@ public final class Alias {
   /** Creates an alias from its JSON in an API response. */
   static Alias fromApi(JsonObject shown) {
     return new Alias(
-        Identity.texts(
+        Identity.messageFromStrings(
                 shown,
                 Map.of(
                     "id",
@@ -31,7 +31,7 @@ public final class Alias {
                     AliasField.NAME))
             .withMessages(
                 AliasField.CUSTOM_METADATA,
-                Identity.pairs(Json.objectOrEmpty(shown, "custom_metadata")))
+                Identity.toMapEntries(Json.objectOrEmpty(shown, "custom_metadata")))
             .withFlag(AliasField.LOCAL, Json.flag(shown, "local").orElse(false)));
   }
 
@@ -62,14 +62,14 @@ public final class Alias {
 
   /**
    * Returns the alias's name in its auth method, such as a username. Display it only through {@link
-   * RecordNames#describeAlias}, because it can be an AppRole role ID.
+   * StorageKeyParser#describeAlias}, because it can be an AppRole role ID.
    */
   public String name() {
     return stored.text(AliasField.NAME);
   }
 
   public JsonObject customMetadata() {
-    return Identity.map(stored.messages(AliasField.CUSTOM_METADATA));
+    return Identity.mapEntriesToJson(stored.messages(AliasField.CUSTOM_METADATA));
   }
 
   /**
@@ -84,14 +84,14 @@ public final class Alias {
    * Returns the auth method's mount accessor and the alias's name, as {@code ACCESSOR/NAME}. Unlike
    * the ID, this stays the same when the alias is recreated.
    */
-  public String login() {
+  public String accessorAndName() {
     return accessor() + "/" + name();
   }
 
   /** Returns whether two states of an alias are equal, ignoring the fields that logins update. */
   public boolean isSame(Alias other) {
     return id().equals(other.id())
-        && login().equals(other.login())
+        && accessorAndName().equals(other.accessorAndName())
         && customMetadata().equals(other.customMetadata());
   }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * How the API spells stored fields, and which of them are durations. JSON output and saved plans
- * keep the names of {@link Fields#apiName}, because scripts and earlier files have those.
+ * keep the names of {@link FieldRules#planName}, because scripts and earlier files have those.
  */
 public final class ApiFields {
   private static final Map<String, String> IRREGULAR_NAMES =
@@ -33,12 +33,12 @@ public final class ApiFields {
   }
 
   /** Returns the API's name for a field of a storage record. */
-  public static String ofStored(String field) {
-    return spelling(snakeCase(field));
+  public static String apiNameOfStoredField(String field) {
+    return apiNameOfPlanField(snakeCase(field));
   }
 
   /** Returns the API's name for a field of a plan or diff. */
-  public static String spelling(String name) {
+  public static String apiNameOfPlanField(String name) {
     return IRREGULAR_NAMES.getOrDefault(name, name);
   }
 
@@ -54,7 +54,7 @@ public final class ApiFields {
   }
 
   /** Returns a field's value as a user would type it, such as {@code 1h} for its nanoseconds. */
-  public static String readable(String name, String value) {
+  public static String displayValue(String name, String value) {
     return duration(value).filter(_ -> isDuration(name)).map(ApiFields::text).orElse(value);
   }
 

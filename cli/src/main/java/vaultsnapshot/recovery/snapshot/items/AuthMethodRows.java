@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.snapshot.items;
 import static java.util.Map.entry;
 import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
-import static vaultsnapshot.recovery.snapshot.items.RecordType.login;
-import static vaultsnapshot.recovery.snapshot.items.RecordType.noise;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.jsonWithTokenSettings;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.routine;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.row;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
 
@@ -26,20 +26,22 @@ final class AuthMethodRows {
         entry("auth/approle", appRole()),
         entry(
             "auth/userpass",
-            List.of(login("user/(.+)", "users/$1").withCredentials("Password PasswordHash"))),
+            List.of(
+                jsonWithTokenSettings("user/(.+)", "users/$1")
+                    .withCredentials("Password PasswordHash"))),
         entry("auth/jwt", jwt()),
         entry("auth/oidc", jwt()),
         entry(
             "auth/kubernetes",
             List.of(
-                login("role/.+", "$0")
-                    .shows("bound_service_account_names bound_service_account_namespaces"),
+                jsonWithTokenSettings("role/.+", "$0")
+                    .showing("bound_service_account_names bound_service_account_namespaces"),
                 json("config", "$0").withAccount("token_reviewer_jwt", "host"))),
         entry(
             "auth/cert",
             List.of(
-                login("cert/(.+)", "certs/$1").shows("AllowedCommonNames"),
-                json("crls/.+", "$0").downloads("serials cdp.valid_until", "cdp.url"),
+                jsonWithTokenSettings("cert/(.+)", "certs/$1").showing("AllowedCommonNames"),
+                json("crls/.+", "$0").withDownloadedFields("serials cdp.valid_until", "cdp.url"),
                 settings("config", "$0"))),
         entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
         entry(
@@ -52,47 +54,50 @@ final class AuthMethodRows {
             "auth/okta",
             List.of(
                 usersAndGroups(),
-                login("config", "$0").withAccount("token", "organization base_url"))),
+                jsonWithTokenSettings("config", "$0")
+                    .withAccount("token", "organization base_url"))),
         entry(
             "auth/radius",
-            List.of(usersAndGroups(), login("config", "$0").withAccount("secret", "host port"))),
+            List.of(
+                usersAndGroups(),
+                jsonWithTokenSettings("config", "$0").withAccount("secret", "host port"))),
         entry(
             "auth/github",
             List.of(
-                login("config", "$0").shows("organization"),
-                json("struct/(map/(?:teams|users)/.+)", "$1").shows(AuthKind.GITHUB_POLICIES))),
+                jsonWithTokenSettings("config", "$0").showing("organization"),
+                json("struct/(map/(?:teams|users)/.+)", "$1").showing(AuthKind.GITHUB_POLICIES))),
         entry("auth/aws", aws()),
-        entry("auth/alicloud", List.of(login("role/.+", "$0"))),
+        entry("auth/alicloud", List.of(jsonWithTokenSettings("role/.+", "$0"))),
         entry(
             "auth/azure",
             List.of(
                 json("config", "$0")
                     .withAccount("client_secret", "client_id tenant_id")
-                    .rotates(EngineRows.AZURE_ROTATION),
-                login("role/.+", "$0"))),
+                    .withRotatedCredentials(EngineRows.AZURE_ROTATION),
+                jsonWithTokenSettings("role/.+", "$0"))),
         entry(
             "auth/gcp",
             List.of(
                 json("config", "$0").withCredentials("credentials"),
-                login("role/.+", "$0")
+                jsonWithTokenSettings("role/.+", "$0")
                     .withCredentials("role_id")
-                    .isCreatedAgainIf(Recreation.changes("role_id")))),
+                    .withRecreationRule(RecreationRule.ifFieldChanges("role_id")))),
         entry("auth/cf", cloudFoundry()),
         entry("auth/pcf", cloudFoundry()),
-        entry("auth/oci", List.of(json("config", "$0"), login("role/.+", "$0"))));
+        entry("auth/oci", List.of(json("config", "$0"), jsonWithTokenSettings("role/.+", "$0"))));
   }
 
   private static List<RecordType> appRole() {
     return List.of(
-        login(Form.APP_ROLE, "role/.+", "$0")
-            .shows("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
-            .showsDurations("secret_id_ttl")
+        jsonWithTokenSettings(Form.APP_ROLE, "role/.+", "$0")
+            .showing("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
+            .showingDurations("secret_id_ttl")
             .withCredentials("role_id hmac_key")
             // Ignore secret_id_prefix, because the server fills it in when it first reads the role.
-            .ignores("secret_id_prefix")
+            .ignoring("secret_id_prefix")
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
-            .isCreatedAgainIf(Recreation.changes("hmac_key")),
+            .withRecreationRule(RecreationRule.ifFieldChanges("hmac_key")),
         row(Form.ROLE_ID, "role_id/.+", "role/"),
         row(Form.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
         row(Form.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),
@@ -101,35 +106,36 @@ final class AuthMethodRows {
 
   private static List<RecordType> jwt() {
     return List.of(
-        login("(?:cel/)?role/.+", "$0")
-            .shows("role_type user_claim groups_claim bound_audiences bound_subject")
+        jsonWithTokenSettings("(?:cel/)?role/.+", "$0")
+            .showing("role_type user_claim groups_claim bound_audiences bound_subject")
             // Treat a missing callback_mode as "client", because OpenBao stores that default when
             // it first reads an older role.
             .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
-            .shows("default_role")
+            .showing("default_role")
             .withAccount("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
   }
 
   private static RecordType usersAndGroups() {
-    return json("(user|group)/(.+)", "$1s/$2").shows("Policies Groups");
+    return json("(user|group)/(.+)", "$1s/$2").showing("Policies Groups");
   }
 
   private static RecordType ldapConfig(String name) {
-    return login(name, "$0")
+    return jsonWithTokenSettings(name, "$0")
         .withAccount("bindpass", "binddn url")
         .withAccount("ClientTLSKey", "ClientTLSCert");
   }
 
   private static List<RecordType> aws() {
     return List.of(
-        noise("(whitelist|accesslist)/identity/.*", "tokens"),
-        noise("config/version", BOOKKEEPING),
-        json("blacklist/roletag/(.+)", "roletag-denylist/$1").expires(Expiry.at("expiration_time")),
-        login("role/.+", "$0")
-            .shows("auth_type bound_iam_principal_arn_list")
+        routine("(whitelist|accesslist)/identity/.*", "tokens"),
+        routine("config/version", BOOKKEEPING),
+        json("blacklist/roletag/(.+)", "roletag-denylist/$1")
+            .withExpiry(Expiry.fromField("expiration_time")),
+        jsonWithTokenSettings("role/.+", "$0")
+            .showing("auth_type bound_iam_principal_arn_list")
             .withCredentials("role_id hmac_key")
-            .isCreatedAgainIf(Recreation.changes("role_id")),
+            .withRecreationRule(RecreationRule.ifFieldChanges("role_id")),
         json("config/client", "$0")
             .withAccount("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
         json("config/(certificate|sts)/.+", "$0"),
@@ -143,6 +149,6 @@ final class AuthMethodRows {
             .withAccount("cf_client_secret", "cf_client_id cf_api_addr")
             .withAccount("pcf_password", "pcf_username pcf_api_addr")
             .withAccount("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
-        login("roles/.+", "$0"));
+        jsonWithTokenSettings("roles/.+", "$0"));
   }
 }

@@ -36,7 +36,7 @@ public final class Autopilot {
     JsonObject settings = defaults();
     for (String name : stored.keySet()) {
       JsonElement value = stored.get(name);
-      if (Fields.isSet(value) && !value.equals(new JsonPrimitive("0s"))) {
+      if (FieldRules.isSet(value) && !value.equals(new JsonPrimitive("0s"))) {
         settings.add(name, value);
       }
     }
@@ -57,7 +57,7 @@ public final class Autopilot {
 
   private static Map<String, String> settingsIn(OpenSnapshot snapshot) throws IOException {
     Map<String, String> values = new TreeMap<>(Map.of("cleanup_dead_servers", "false"));
-    settings(snapshot.json(RECORD).orElseGet(JsonObject::new))
+    settings(snapshot.coreJson(RECORD).orElseGet(JsonObject::new))
         .asMap()
         .forEach((name, value) -> values.put(name, value.getAsString()));
     return values;

@@ -25,7 +25,7 @@ interface Expiry {
    */
   Optional<Instant> of(JsonObject fields);
 
-  static Expiry at(String field) {
+  static Expiry fromField(String field) {
     return fields -> Json.text(fields, field).flatMap(Expiry::parseTime);
   }
 

@@ -6,8 +6,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A field that differs between two states of an item. The change includes values only if {@link
- * Fields} allows displaying them: {@code from} and {@code to} for a single value, {@code removed}
- * and {@code added} for a list.
+ * FieldRules} allows displaying them: {@code from} and {@code to} for a single value, {@code
+ * removed} and {@code added} for a list.
  *
  * @param name the field's name in the API
  * @param credential whether the field is a credential, such as a password
@@ -30,15 +30,15 @@ public record FieldChange(
         name, credential, Optional.of(before), Optional.of(after), removed, added);
   }
 
-  FieldChange withMembers(List<String> lost, List<String> gained) {
+  FieldChange withElements(List<String> lost, List<String> gained) {
     return new FieldChange(name, credential, from, to, lost, gained);
   }
 
   /**
    * Returns a copy in which the given function has replaced each removed and added ID with a name.
    */
-  public FieldChange naming(UnaryOperator<String> names) {
-    return withMembers(
+  public FieldChange withIdsAsNames(UnaryOperator<String> names) {
+    return withElements(
         removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
   }
 
@@ -47,7 +47,7 @@ public record FieldChange(
   }
 
   /** Returns this change as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
-  public String asStep() {
+  public String describe() {
     StringBuilder text = new StringBuilder("change " + name);
     from.ifPresent(before -> text.append(" from " + before + " to " + to.orElseThrow()));
     removed.forEach(member -> text.append(" -").append(member));

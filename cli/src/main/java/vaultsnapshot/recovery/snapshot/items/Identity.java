@@ -66,18 +66,18 @@ public final class Identity {
    * because the API doesn't return them.
    */
   public static Identity fromApi(JsonObject shown) {
-    List<ProtobufMessage> metadata = pairs(Json.objectOrEmpty(shown, "metadata"));
+    List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(shown, "metadata"));
     List<String> policies = Json.texts(shown, "policies");
     if (!shown.has("type")) {
       return entity(
-              texts(shown, Map.of("id", EntityField.ID, "name", EntityField.NAME))
+              messageFromStrings(shown, Map.of("id", EntityField.ID, "name", EntityField.NAME))
                   .withMessages(EntityField.METADATA, metadata)
                   .withTexts(EntityField.POLICIES, policies)
                   .withFlag(EntityField.DISABLED, Json.flag(shown, "disabled").orElse(false)))
           .withAliases(Json.objects(shown, "aliases").stream().map(Alias::fromApi));
     }
     return group(
-            texts(
+            messageFromStrings(
                     shown,
                     Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE))
                 .withTexts(GroupField.POLICIES, policies)
@@ -96,7 +96,7 @@ public final class Identity {
    *
    * @param numbers the protobuf field number for each field name in the response
    */
-  static ProtobufMessage texts(JsonObject shown, Map<String, Integer> numbers) {
+  static ProtobufMessage messageFromStrings(JsonObject shown, Map<String, Integer> numbers) {
     ProtobufMessage message = ProtobufMessage.empty();
     for (Map.Entry<String, Integer> field : numbers.entrySet()) {
       message =
@@ -105,10 +105,11 @@ public final class Identity {
     return message;
   }
 
-  static List<ProtobufMessage> pairs(JsonObject map) {
+  static List<ProtobufMessage> toMapEntries(JsonObject map) {
     return map.keySet().stream()
         .map(key ->
-            texts(map, Map.of(key, MapEntryField.VALUE)).withTexts(MapEntryField.KEY, List.of(key)))
+            messageFromStrings(map, Map.of(key, MapEntryField.VALUE))
+                .withTexts(MapEntryField.KEY, List.of(key)))
         .toList();
   }
 
@@ -163,7 +164,7 @@ public final class Identity {
   }
 
   public JsonObject metadata() {
-    return map(
+    return mapEntriesToJson(
         kind == Kind.LOCAL_ALIAS
             ? List.of()
             : stored.messages(isEntity() ? EntityField.METADATA : GroupField.METADATA));
@@ -260,11 +261,11 @@ public final class Identity {
    * No two entity aliases, and no two group aliases, may have the same key.
    */
   public String loginKey(Alias alias) {
-    return (isEntity() ? "entity " : "group ") + alias.login().toLowerCase(Locale.ROOT);
+    return (isEntity() ? "entity " : "group ") + alias.accessorAndName().toLowerCase(Locale.ROOT);
   }
 
   /** Returns whether a name has the form that Vault generates for an entity at its first login. */
-  public static boolean isGenerated(String name) {
+  public static boolean hasGeneratedName(String name) {
     return GENERATED_NAME.matcher(name).matches();
   }
 
@@ -272,8 +273,8 @@ public final class Identity {
    * Returns whether this entity appears to have been auto-created by a login: it has a generated
    * name, and no policies or metadata.
    */
-  public boolean isFromLogin() {
-    boolean hasGeneratedName = isEntity() && isGenerated(name());
+  public boolean isAutoCreatedByLogin() {
+    boolean hasGeneratedName = isEntity() && hasGeneratedName(name());
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
   }
 
@@ -318,7 +319,8 @@ public final class Identity {
    */
   public Identity forApi() {
     return withMfaSecrets(Map.of())
-        .withAliases(aliases().stream().map(alias -> alias.withId(id() + " " + alias.login())));
+        .withAliases(
+            aliases().stream().map(alias -> alias.withId(id() + " " + alias.accessorAndName())));
   }
 
   public Identity withoutAlias(String id) {
@@ -386,7 +388,7 @@ public final class Identity {
   }
 
   /** Returns whether one of this entity's MFA secrets is missing or different in a later state. */
-  public boolean hasLostMfaSecretsIn(Identity later) {
+  public boolean hasMfaSecretsMissingFrom(Identity later) {
     Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
     for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
       byte[] ownValue = secret.getValue().bytes(MapEntryField.VALUE);
@@ -461,7 +463,7 @@ public final class Identity {
         "parent_groups",
         parents(),
         "aliases",
-        aliases().stream().map(Alias::login).sorted().toList(),
+        aliases().stream().map(Alias::accessorAndName).sorted().toList(),
         ALIAS_IDS,
         aliases().stream().map(Alias::id).sorted().toList(),
         "canonical_id",
@@ -497,21 +499,21 @@ public final class Identity {
    * change in the result leads from the later state back to this one.
    */
   public ItemComparison compareWithLater(Identity later) {
-    return ItemComparison.backward(asItem(), later.asItem());
+    return ItemComparison.backward(toDetachedPart(), later.toDetachedPart());
   }
 
-  public ItemPart asItem() {
-    return toPart(new RecordName(ItemTable.IDENTITIES, "", "", "", ""));
+  public ItemPart toDetachedPart() {
+    return toPart(new ParsedStorageKey(ItemTable.IDENTITIES, "", "", "", ""));
   }
 
-  ItemPart toPart(RecordName source) {
+  ItemPart toPart(ParsedStorageKey parsedKey) {
     ItemPart part =
-        new ItemPart(source, source.type(), id(), source.mountPath() + path(), fields());
-    part.isAutomatic = kind == Kind.LOCAL_ALIAS || isFromLogin();
+        new ItemPart(parsedKey, parsedKey.type(), id(), parsedKey.mountPath() + path(), fields());
+    part.isCreatedByServer = kind == Kind.LOCAL_ALIAS || isAutoCreatedByLogin();
     return part;
   }
 
-  static JsonObject map(List<ProtobufMessage> pairs) {
+  static JsonObject mapEntriesToJson(List<ProtobufMessage> pairs) {
     Map<String, String> sorted = new TreeMap<>();
     pairs.forEach(pair -> sorted.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
     JsonObject map = new JsonObject();

@@ -40,11 +40,11 @@ public final class IdentityBucket {
     GROUPS("packer/group/buckets/", "Group"),
     LOCAL_ALIASES("packer/local-aliases/buckets/", "LocalAliases");
 
-    private final String folder;
+    private final String storagePrefix;
     private final String type;
 
-    Kind(String folder, String type) {
-      this.folder = folder;
+    Kind(String storagePrefix, String type) {
+      this.storagePrefix = storagePrefix;
       this.type = type;
     }
 
@@ -54,7 +54,8 @@ public final class IdentityBucket {
      */
     public String nameFor(String id) {
       try {
-        return folder + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
+        return storagePrefix
+            + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
       } catch (NoSuchAlgorithmException impossible) {
         throw new IllegalStateException("Every Java platform has MD5", impossible);
       }
@@ -78,7 +79,7 @@ public final class IdentityBucket {
         bucket.identities.addAll(identitiesIn(item.message(BucketItemField.MESSAGE)));
       }
     } catch (IOException | RuntimeException otherForm) {
-      throw StoredJson.unknownForm(key);
+      throw StoredJson.unknownFormatError(key);
     }
     return bucket;
   }

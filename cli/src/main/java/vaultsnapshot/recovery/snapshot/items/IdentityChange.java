@@ -5,13 +5,17 @@ import java.util.Optional;
 /**
  * A planned change to an entity or group.
  *
- * @param item the Vault path of the item that the plan shows this change under
- * @param folder the storage prefix of the identity mount that holds the entity or group
+ * @param itemPath the Vault path of the item that the plan shows this change under
+ * @param storagePrefix the storage prefix of the identity mount that holds the entity or group
  * @param before the entity or group when the plan was made, or empty if it didn't exist
  * @param after the entity or group to write, or empty to delete it
  */
 public record IdentityChange(
-    String item, String folder, String id, Optional<Identity> before, Optional<Identity> after) {
+    String itemPath,
+    String storagePrefix,
+    String id,
+    Optional<Identity> before,
+    Optional<Identity> after) {
   /** Returns whether the identity is unchanged since the plan was made. */
   public boolean appliesTo(Optional<Identity> current) {
     if (before.isEmpty() || current.isEmpty()) {

@@ -56,11 +56,11 @@ public final class IdentityStore {
   }
 
   /** Reads the identities under the storage prefix of an {@code identity/} mount. */
-  public static IdentityStore read(OpenSnapshot snapshot, String folder) throws IOException {
+  public static IdentityStore read(OpenSnapshot snapshot, String prefix) throws IOException {
     Map<String, Identity> all = new LinkedHashMap<>();
     List<Alias> local = new ArrayList<>();
     snapshot.scan(
-        List.of(folder + "packer/"),
+        List.of(prefix + "packer/"),
         (key, content) -> {
           for (Identity identity : IdentityBucket.read(key, content.read()).identities()) {
             if (identity.kind() == Identity.Kind.LOCAL_ALIAS) {
@@ -124,7 +124,7 @@ public final class IdentityStore {
     }
     Set<String> members = new LinkedHashSet<>();
     for (String login : identity.loginKeys()) {
-      withAlias(login).ifPresent(group -> members.addAll(group.storedMembers()));
+      findByAlias(login).ifPresent(group -> members.addAll(group.storedMembers()));
     }
     return identity.withMembers(members);
   }
@@ -153,7 +153,7 @@ public final class IdentityStore {
    * Returns the entity or group that has the alias with this ID or login key. See {@link
    * Identity#aliasKeys}.
    */
-  private Optional<Identity> withAlias(String key) {
+  private Optional<Identity> findByAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
   }
 
@@ -162,7 +162,7 @@ public final class IdentityStore {
    * the internal groups that it is a member of. For a group, these are its child groups, because a
    * child stores the IDs of its parents.
    */
-  public List<Identity> groupsNaming(Identity identity) {
+  public List<Identity> groupsReferencing(Identity identity) {
     return listedBy.getOrDefault(identity.id(), List.of()).stream()
         .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)
         .toList();
@@ -176,10 +176,12 @@ public final class IdentityStore {
   public List<Identity> groupsGainedSince(IdentityStore earlier, Identity identity) {
     Set<String> before =
         earlier.get(identity.id()).stream()
-            .flatMap(then -> earlier.groupsNaming(then).stream())
+            .flatMap(then -> earlier.groupsReferencing(then).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
-    return groupsNaming(identity).stream().filter(group -> !before.contains(group.id())).toList();
+    return groupsReferencing(identity).stream()
+        .filter(group -> !before.contains(group.id()))
+        .toList();
   }
 
   /**
@@ -187,7 +189,7 @@ public final class IdentityStore {
    * group's parent groups, child groups and, if it is internal, member entities.
    */
   public Set<Identity> linkedTo(Identity identity) {
-    Set<Identity> linked = new LinkedHashSet<>(groupsNaming(identity));
+    Set<Identity> linked = new LinkedHashSet<>(groupsReferencing(identity));
     Stream.concat(identity.members().stream(), identity.parents().stream())
         .forEach(id -> get(id).ifPresent(linked::add));
     return linked;
@@ -224,7 +226,7 @@ public final class IdentityStore {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {
       List<Identity> holders = new ArrayList<>(namesakeOf(identity).stream().toList());
-      identity.aliasKeys().forEach(key -> withAlias(key).ifPresent(holders::add));
+      identity.aliasKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
       for (Identity holder : holders) {
         if (!holder.id().equals(identity.id())) {
           ids.addAll(List.of(identity.id(), holder.id()));

@@ -8,9 +8,9 @@ import java.util.List;
  *
  * @param fields the changed fields, from the earlier to the later state for {@code forward}, and
  *     the reverse for {@code backward}
- * @param isCreatedAgain whether the item was deleted and recreated under the same name
+ * @param isRecreated whether the item was deleted and recreated under the same name
  */
-public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
+public record ItemComparison(List<FieldChange> fields, boolean isRecreated) {
   /**
    * Compares an item with a later state of it. Each field change leads from the earlier state to
    * the later one.
@@ -29,11 +29,13 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
 
   private static ItemComparison of(ItemPart earlier, ItemPart later, ItemPart from, ItemPart to) {
     RecordType type = later.type();
-    List<FieldChange> fields = new ArrayList<>(type.fields().between(from.fields(), to.fields()));
+    List<FieldChange> fields =
+        new ArrayList<>(type.fieldRules().changesBetween(from.fields(), to.fields()));
     if (type.form() == RecordType.Form.IDENTITIES && Identity.hasOtherAliasIds(from, to)) {
       fields.add(FieldChange.of(Identity.ALIAS_IDS, false));
     }
-    if (type.form() == RecordType.Form.OIDC_KEY && Recreation.lostOidcKeysEarly(earlier, later)) {
+    if (type.form() == RecordType.Form.OIDC_KEY
+        && RecreationRule.lostOidcKeysEarly(earlier, later)) {
       fields.add(FieldChange.of("keys", true));
     }
     boolean isCreatedAgain =
@@ -46,12 +48,12 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
    * as after restoring an older snapshot. Such a key counts as recreated, but replacing it with the
    * earlier state loses none of its current versions.
    */
-  public static boolean isSetBack(ItemPart earlier, ItemPart later) {
-    return Recreation.isTransitKeySetBack(earlier, later);
+  public static boolean isTransitKeyRolledBack(ItemPart earlier, ItemPart later) {
+    return RecreationRule.isTransitKeyRolledBack(earlier, later);
   }
 
   public boolean isSame() {
-    return fields.isEmpty() && !isCreatedAgain;
+    return fields.isEmpty() && !isRecreated;
   }
 
   /** Returns the names of the credentials that differ. */
@@ -60,7 +62,7 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
   }
 
   /** Returns the changes of the fields that aren't credentials. */
-  public List<FieldChange> settings() {
+  public List<FieldChange> nonCredentialChanges() {
     return fields.stream().filter(field -> !field.credential()).toList();
   }
 }

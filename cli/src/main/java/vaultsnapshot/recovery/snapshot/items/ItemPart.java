@@ -27,7 +27,7 @@ public final class ItemPart {
    */
   public static final String DATA = "data";
 
-  private final RecordName source;
+  private final ParsedStorageKey parsedKey;
   private final RecordType type;
   private final String id;
   private final String path;
@@ -36,21 +36,22 @@ public final class ItemPart {
   // The following fields are only assigned while the record is read.
   Instant takenAt = Instant.EPOCH;
   boolean isSoftDeleted;
-  boolean isAutomatic;
+  boolean isCreatedByServer;
   OidcClients oidcClients = OidcClients.NONE;
   Optional<Instant> changedAt = Optional.empty();
-  Optional<String> describedMount = Optional.empty();
+  Optional<String> tunedMountPath = Optional.empty();
 
-  ItemPart(RecordName source, RecordType type, String id, String path, JsonObject content) {
-    this.source = source;
+  ItemPart(
+      ParsedStorageKey parsedKey, RecordType type, String id, String path, JsonObject content) {
+    this.parsedKey = parsedKey;
     this.type = type;
     this.id = id;
     this.path = path;
-    this.fields = type.fields().flatten(content);
+    this.fields = type.fieldRules().flatten(content);
   }
 
-  public RecordName source() {
-    return source;
+  public ParsedStorageKey parsedKey() {
+    return parsedKey;
   }
 
   public RecordType type() {
@@ -95,8 +96,8 @@ public final class ItemPart {
    * Returns whether a login or the server created this item, and not a user. Examples are an
    * auto-created entity, a local alias and the {@code sys/} mount.
    */
-  public boolean isAutomatic() {
-    return isAutomatic;
+  public boolean isCreatedByServer() {
+    return isCreatedByServer;
   }
 
   /**
@@ -114,8 +115,8 @@ public final class ItemPart {
   }
 
   /** If this part is a mount's tuning, returns the path of that mount. */
-  public Optional<String> describedMount() {
-    return describedMount;
+  public Optional<String> tunedMountPath() {
+    return tunedMountPath;
   }
 
   /** Returns the time of the snapshot that this part was read from. */
@@ -139,21 +140,24 @@ public final class ItemPart {
   }
 
   private String versionKey(String salt, long version) {
-    KvMount mount = new KvMount(source.mountPath(), kvFolder(), true);
-    return KvVersions.key(mount, salt, path.substring(source.mountPath().length()), version);
+    KvMount mount = new KvMount(parsedKey.mountPath(), kvStoragePrefix(), true);
+    return KvVersions.key(mount, salt, path.substring(parsedKey.mountPath().length()), version);
   }
 
   /**
    * Returns the storage keys and prefixes of the additional records that the item needs to work,
    * such as an OIDC key's public keys, or the password of an Active Directory role.
    */
-  List<String> ownedRecords() {
+  List<String> extraStorageKeys() {
     if (type.form() == Form.OIDC_KEY) {
       return oidcKeyIds().stream()
-          .map(keyId -> source.folder() + "oidc_tokens/public_keys/" + keyId)
+          .map(keyId -> parsedKey.mountStoragePrefix() + "oidc_tokens/public_keys/" + keyId)
           .toList();
     }
-    return type.owned().map(name -> source.folder() + type.fill(name, source.name())).stream()
+    return type
+        .extraRecord()
+        .map(name -> parsedKey.mountStoragePrefix() + type.fill(name, parsedKey.relativeKey()))
+        .stream()
         .toList();
   }
 
@@ -177,30 +181,34 @@ public final class ItemPart {
   public String nameKey() {
     if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
       String own = Json.text(fields, "name").orElse("");
-      return own.isEmpty() ? id : source.folder() + type.form() + " " + own;
+      return own.isEmpty() ? id : parsedKey.mountStoragePrefix() + type.form() + " " + own;
     }
-    String name = path.substring(source.mountPath().length());
-    return source.folder()
+    String name = path.substring(parsedKey.mountPath().length());
+    return parsedKey.mountStoragePrefix()
         + (type.form() == Form.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
   }
 
   /** Returns the storage key of the KV engine's salt, which {@link #versionKeys} needs. */
   public String saltKey() {
-    return kvFolder() + "salt";
+    return kvStoragePrefix() + "salt";
   }
 
-  private String kvFolder() {
-    return source.folder() + source.name().substring(0, source.name().indexOf('/') + 1);
+  private String kvStoragePrefix() {
+    return parsedKey.mountStoragePrefix()
+        + parsedKey.relativeKey().substring(0, parsedKey.relativeKey().indexOf('/') + 1);
   }
 
   /** Returns the storage prefix of an AppRole's secret IDs. */
-  public Optional<String> secretIdFolder() {
+  public Optional<String> secretIdPrefix() {
     String prefix = Json.text(fields, "secret_id_prefix").orElse("");
-    String name = source.name().substring(source.name().indexOf('/') + 1);
+    String name = parsedKey.relativeKey().substring(parsedKey.relativeKey().indexOf('/') + 1);
     return Json.text(fields, "hmac_key")
         .filter(key -> type.form() == Form.APP_ROLE && !key.isEmpty())
         .map(key ->
-            source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
+            parsedKey.mountStoragePrefix()
+                + (prefix.isEmpty() ? "secret_id/" : prefix)
+                + hmac(key, name)
+                + "/");
   }
 
   private static String hmac(String key, String text) {
@@ -211,7 +219,7 @@ public final class ItemPart {
    * Returns whether this AppRole secret ID has no use limit and hasn't expired by {@code time}. If
    * such a secret ID is missing at that time, someone must have destroyed it.
    */
-  public boolean lastsUntil(Instant time) {
+  public boolean isSecretIdSurelyValidAt(Instant time) {
     return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0
         && (Json.wholeNumber(fields, "secret_id_ttl").orElse(0L) == 0
             || Json.text(fields, "expiration_time")

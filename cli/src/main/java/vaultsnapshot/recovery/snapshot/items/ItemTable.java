@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
-import static vaultsnapshot.recovery.snapshot.items.RecordType.login;
-import static vaultsnapshot.recovery.snapshot.items.RecordType.noise;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.jsonWithTokenSettings;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.routine;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.row;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
 
@@ -35,7 +35,7 @@ public final class ItemTable {
   public static final String BOOKKEEPING = "bookkeeping";
 
   /** The pseudo mount type for records that are outside all mounts. */
-  static final String NO_ENGINE = "";
+  static final String NO_MOUNT = "";
 
   /**
    * The pseudo mount type for {@code sys/} in Vault. It has its own rows, because Vault has one
@@ -47,15 +47,15 @@ public final class ItemTable {
   static final RecordType LOCKED = row(Form.LOCKED, ".*", "/");
   public static final RecordType TUNING =
       row(Form.TUNING, "", "")
-          .shows("options.version config.listing_visibility plugin_version")
-          .showsDurations("config.default_lease_ttl config.max_lease_ttl")
-          .hasMap("options")
-          .ignores("path tainted running_plugin_version running_sha256 mount_state namespace_id");
+          .showing("options.version config.listing_visibility plugin_version")
+          .showingDurations("config.default_lease_ttl config.max_lease_ttl")
+          .withUserMap("options")
+          .ignoring("path tainted running_plugin_version running_sha256 mount_state namespace_id");
   static final RecordType IDENTITIES =
       row(Form.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
-          .shows("name policies disabled type members parent_groups aliases")
+          .showing("name policies disabled type members parent_groups aliases")
           .withCredentials("mfa_secrets")
-          .ignores(Identity.ALIAS_IDS);
+          .ignoring(Identity.ALIAS_IDS);
 
   /**
    * The auth method types whose alias names identify people or services, and may be displayed.
@@ -65,7 +65,7 @@ public final class ItemTable {
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
   /** Write-ahead log (WAL) entries, which any mount except KV v1 can have. */
-  private static final RecordType UNFINISHED_WORK = noise("wal/[0-9a-f-]{36}", BOOKKEEPING);
+  private static final RecordType WAL_ENTRIES = routine("wal/[0-9a-f-]{36}", BOOKKEEPING);
 
   /** The rows for each mount type. The first matching row wins. */
   private static final Map<String, List<RecordType>> ROWS = allRows();
@@ -75,38 +75,39 @@ public final class ItemTable {
   private static Map<String, List<RecordType>> allRows() {
     Map<String, List<RecordType>> rows = new HashMap<>(EngineRows.all());
     rows.putAll(AuthMethodRows.all());
-    rows.put(NO_ENGINE, core());
+    rows.put(NO_MOUNT, core());
     rows.put("system", system());
     rows.put(
         VAULT_SYSTEM,
         Stream.concat(
-                Stream.of(noise("policy/" + Upgrades.VAULT_POLICY, BOOKKEEPING)), system().stream())
+                Stream.of(routine("policy/" + Upgrades.VAULT_POLICY, BOOKKEEPING)),
+                system().stream())
             .toList());
     rows.put("identity", identity());
-    rows.put("cubbyhole", List.of(noise(".*", "cubbyholes")));
+    rows.put("cubbyhole", List.of(routine(".*", "cubbyholes")));
     return Map.copyOf(rows);
   }
 
   private static List<RecordType> core() {
     return List.of(
-        row(Form.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").shows("path tainted"),
+        row(Form.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").showing("path tainted"),
         row(Form.AUDIT_DEVICES, "core/(local-)?audit(/.*)?", "/sys/audit/")
-            .shows("type")
-            .ignores("uuid accessor backend_aware_uuid namespace_id"),
+            .showing("type")
+            .ignoring("uuid accessor backend_aware_uuid namespace_id"),
         row(Form.NAMESPACE, "core/namespaces/.+", "/sys/namespaces/")
-            .shows("tainted locked manually_sealed")
+            .showing("tainted locked manually_sealed")
             .withCredentials("unlock_key"),
         row(Form.AUTOPILOT, Autopilot.RECORD, "/sys/" + Autopilot.NAME)
-            .shows("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
-            .shows("dead_server_last_contact_threshold server_stabilization_time")
+            .showing("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
+            .showing("dead_server_last_contact_threshold server_stabilization_time")
             .withDefaults(Autopilot.defaults()),
         // Report user lockouts only as a category, because their storage keys can contain role IDs.
-        noise("core/login/.*", "lockouts"),
-        noise("pki-certificate-counts/.*", "counters"),
+        routine("core/login/.*", "lockouts"),
+        routine("pki-certificate-counts/.*", "counters"),
         // The keyring counts as routine, because the server rewrites it every few minutes to update
         // a counter.
-        noise("core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)", BOOKKEEPING),
-        noise("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING),
+        routine("core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)", BOOKKEEPING),
+        routine("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING),
         row(
             Form.SEAL,
             "core/(hsm/.*|(seal|recovery)-config|recovery-key|shamir-kek|master|root-key)",
@@ -116,24 +117,24 @@ public final class ItemTable {
 
   private static List<RecordType> system() {
     return List.of(
-        login("token/roles/(.+)", "/auth/token/roles/$1")
-            .shows("allowed_policies disallowed_policies orphan renewable")
-            .shows("allowed_policies_glob disallowed_policies_glob"),
+        jsonWithTokenSettings("token/roles/(.+)", "/auth/token/roles/$1")
+            .showing("allowed_policies disallowed_policies orphan renewable")
+            .showing("allowed_policies_glob disallowed_policies_glob"),
         row(Form.ENGINE_KEY, "token/salt", "$0"),
-        noise("token/.*", "tokens"),
-        noise("expire/.*", "leases"),
-        noise("(counters|billing)/.*", "counters"),
-        noise("policy/(" + String.join("|", Upgrades.OWN_POLICIES) + ")", BOOKKEEPING),
+        routine("token/.*", "tokens"),
+        routine("expire/.*", "leases"),
+        routine("(counters|billing)/.*", "counters"),
+        routine("policy/(" + String.join("|", Upgrades.SERVER_MANAGED_POLICIES) + ")", BOOKKEEPING),
         json("policy/(.+)", "policies/acl/$1")
             .withDocument("Raw")
-            .ignores("Version DataVersion Modified Templated")
-            .expires(Expiry.at("Expiration")),
+            .ignoring("Version DataVersion Modified Templated")
+            .withExpiry(Expiry.fromField("Expiration")),
         json("password_policy/(.+)", "policies/password/$1").withDocument("policy"),
-        json(Namespace.WORKFLOWS + "(.+)", "workflows/manage/$1")
-            .shows("allow_unauthenticated cas_required")
-            .ignores("version"),
+        json(Namespace.WORKFLOWS_PREFIX + "(.+)", "workflows/manage/$1")
+            .showing("allow_unauthenticated cas_required")
+            .ignoring("version"),
         settings("quotas/config", "$0")
-            .shows("rate_limit_exempt_paths")
+            .showing("rate_limit_exempt_paths")
             .withDefaults(
                 Json.of(
                     "rate_limit_exempt_paths",
@@ -145,35 +146,35 @@ public final class ItemTable {
                         "sys/health",
                         "sys/seal-status",
                         "sys/unseal"))),
-        noise("quotas/default_rate_limit_exempt_paths_toggle", BOOKKEEPING),
-        noise(Quotas.OF_PAUSE + ".*", "rate limit quotas"),
+        routine("quotas/default_rate_limit_exempt_paths_toggle", BOOKKEEPING),
+        routine(Quotas.PAUSE_QUOTA_PREFIX + ".*", "rate limit quotas"),
         json("quotas/[^/]+/.+", "$0")
-            .shows("rate mount_path namespace_path role")
-            .showsDurations("interval block_interval")
-            .ignores("id"),
+            .showing("rate mount_path namespace_path role")
+            .showingDurations("interval block_interval")
+            .ignoring("id"),
         json("external-keys/configs/.+", "$0")
-            .shows("plugin")
-            .hasMap("values")
+            .showing("plugin")
+            .withUserMap("values")
             .withAccount("values.token", "values.address")
             .withAccount("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
             .withAccount("values.pin", "values.lib values.slot values.token_label"),
         json("external-keys/keys/([^/]+)/(.+)", "external-keys/configs/$1/keys/$2"),
-        settings("config/cors", "$0").shows("enabled allowed_origins"),
+        settings("config/cors", "$0").showing("enabled allowed_origins"),
         settings("audited-headers-config/.*", "config/auditing/request-headers"),
         settings("uiconfig", "config/ui/headers"),
         row(Form.COMPANION, "uiconfig_plaintext", "config/ui/headers"),
         row(Form.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
-            .shows("name")
-            .owns("mfa/totpkeys/$1/"),
+            .showing("name")
+            .withExtraRecord("mfa/totpkeys/$1/"),
         // The entities' TOTP keys count as routine, because a change to one also shows in its
         // entity's mfa_secrets.
-        noise("mfa/totpkeys/.*", "MFA keys"),
+        routine("mfa/totpkeys/.*", "MFA keys"),
         row(
                 Form.MFA_ENFORCEMENT,
                 "login-mfa/enforcement/(.+)",
                 "/identity/mfa/login-enforcement/$1")
-            .shows("mfa_method_ids auth_method_accessors auth_method_types")
-            .shows("identity_group_ids identity_entity_ids"));
+            .showing("mfa_method_ids auth_method_accessors auth_method_types")
+            .showing("identity_group_ids identity_entity_ids"));
   }
 
   private static List<RecordType> identity() {
@@ -181,26 +182,26 @@ public final class ItemTable {
         IDENTITIES,
         // Public keys aren't items of their own. Each belongs to the named OIDC key whose key ring
         // lists its ID.
-        noise("oidc_tokens/public_keys/.*", BOOKKEEPING),
-        noise("casesensitivity", BOOKKEEPING),
+        routine("oidc_tokens/public_keys/.*", BOOKKEEPING),
+        routine("casesensitivity", BOOKKEEPING),
         settings("oidc_tokens/config/?", "oidc/config"),
         row(Form.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
-            .shows("signing_algorithm")
-            .showsDurations("rotation_period verification_ttl")
-            .rotates("key_ring signing_key next_signing_key next_rotation")
-            .isCreatedAgainIf(Recreation::ofOidcKey),
+            .showing("signing_algorithm")
+            .showingDurations("rotation_period verification_ttl")
+            .withRotatedCredentials("key_ring signing_key next_signing_key next_rotation")
+            .withRecreationRule(RecreationRule::ofOidcKey),
         json("oidc_tokens/roles/(.+)", "oidc/role/$1")
-            .shows("key")
-            .showsDurations("token_ttl")
+            .showing("key")
+            .showingDurations("token_ttl")
             .withCredentials("client_id")
-            .isCreatedAgainIf(Recreation.changes("client_id")),
+            .withRecreationRule(RecreationRule.ifFieldChanges("client_id")),
         json("oidc_provider/((?:assignment|provider|scope)/.+)", "oidc/$1")
-            .shows("scopes_supported entity_ids group_ids"),
+            .showing("scopes_supported entity_ids group_ids"),
         json("oidc_provider/(client/.+)", "oidc/$1")
-            .shows("assignments key")
-            .showsDurations("id_token_ttl access_token_ttl")
+            .showing("assignments key")
+            .showingDurations("id_token_ttl access_token_ttl")
             .withCredentials("client_id client_secret")
-            .isCreatedAgainIf(Recreation.changes("client_id")));
+            .withRecreationRule(RecreationRule.ifFieldChanges("client_id")));
   }
 
   /**
@@ -216,7 +217,7 @@ public final class ItemTable {
         return row;
       }
     }
-    return UNFINISHED_WORK.matches(name) ? UNFINISHED_WORK : UNKNOWN;
+    return WAL_ENTRIES.matches(name) ? WAL_ENTRIES : UNKNOWN;
   }
 
   /**
@@ -224,17 +225,18 @@ public final class ItemTable {
    * pki} or {@code auth/ldap}.
    */
   public static String kindOf(Mount mount) {
-    return (mount.isAuthMethod() ? "auth/" : "") + mount.kind().replaceFirst("^ns_", "");
+    return (mount.isAuthMethod() ? "auth/" : "") + mount.typeAndVersion().replaceFirst("^ns_", "");
   }
 
   /**
    * Returns whether an API path, relative to the mount, is that of a configuration which has
    * defaults, and therefore exists even if it has no storage record.
    */
-  public static boolean namesSettings(Mount mount, String path) {
+  public static boolean isSettingsPath(Mount mount, String path) {
     return ROWS.getOrDefault(kindOf(mount), List.of()).stream()
         .filter(row -> row.form() == Form.SETTINGS)
-        .anyMatch(row -> row.path().equals("$0") ? row.matches(path) : row.path().equals(path));
+        .anyMatch(row ->
+            row.pathTemplate().equals("$0") ? row.matches(path) : row.pathTemplate().equals(path));
   }
 
   /**
@@ -243,8 +245,8 @@ public final class ItemTable {
    */
   public static String apiPathOf(Mount mount, String name) {
     String member = name.endsWith("/") ? "x" : "";
-    RecordName record =
-        new RecordName(find(kindOf(mount), name + member), "", "", "", name + member);
+    ParsedStorageKey record =
+        new ParsedStorageKey(find(kindOf(mount), name + member), "", "", "", name + member);
     String path = record.itemName();
     return record.type().form() == Form.JSON || record.type().form() == Form.SETTINGS
         ? path.substring(0, path.length() - member.length())

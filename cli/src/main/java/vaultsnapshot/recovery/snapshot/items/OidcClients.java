@@ -30,22 +30,23 @@ public final class OidcClients {
    * Reads the snapshot's OIDC roles and clients, and stores them in each of these parts that is an
    * OIDC key. A comparison needs them to tell whether the key was recreated.
    */
-  public static void attach(OpenSnapshot snapshot, Collection<ItemPart> parts) throws IOException {
+  public static void attachToKeys(OpenSnapshot snapshot, Collection<ItemPart> parts)
+      throws IOException {
     Map<String, OidcClients> byEngine = new HashMap<>();
     for (ItemPart part : parts) {
       if (part.type().form() == RecordType.Form.OIDC_KEY) {
-        String folder = part.source().folder();
+        String prefix = part.parsedKey().mountStoragePrefix();
         part.oidcClients =
-            byEngine.containsKey(folder) ? byEngine.get(folder) : read(snapshot, folder);
-        byEngine.put(folder, part.oidcClients);
+            byEngine.containsKey(prefix) ? byEngine.get(prefix) : read(snapshot, prefix);
+        byEngine.put(prefix, part.oidcClients);
       }
     }
   }
 
-  private static OidcClients read(OpenSnapshot snapshot, String folder) throws IOException {
+  private static OidcClients read(OpenSnapshot snapshot, String prefix) throws IOException {
     OidcClients clients = new OidcClients();
     snapshot.scan(
-        List.of(folder + "oidc_tokens/roles/", folder + "oidc_provider/client/"),
+        List.of(prefix + "oidc_tokens/roles/", prefix + "oidc_provider/client/"),
         (key, content) -> {
           JsonObject client = StoredJson.parse(key, content.read());
           clients

@@ -23,11 +23,11 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * but a mount table or an identity storage bucket holds many items.
  */
 public final class RecordReader {
-  private final RecordName source;
+  private final ParsedStorageKey parsedKey;
   private final byte[] content;
 
-  private RecordReader(RecordName source, byte[] content) {
-    this.source = source;
+  private RecordReader(ParsedStorageKey parsedKey, byte[] content) {
+    this.parsedKey = parsedKey;
     this.content = content;
   }
 
@@ -37,12 +37,12 @@ public final class RecordReader {
    *
    * @param takenAt the time of the snapshot that contains the record
    */
-  public static List<ItemPart> read(RecordName source, byte[] content, Instant takenAt) {
+  public static List<ItemPart> read(ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     List<ItemPart> parts;
     try {
-      parts = new RecordReader(source, content).parts(takenAt);
+      parts = new RecordReader(parsedKey, content).parts(takenAt);
     } catch (IOException | RuntimeException otherForm) {
-      parts = List.of(new RecordReader(source.asUnknown(), content).unknown());
+      parts = List.of(new RecordReader(parsedKey.asUnknown(), content).unknown());
     }
     for (ItemPart part : parts) {
       part.takenAt = takenAt;
@@ -51,56 +51,61 @@ public final class RecordReader {
   }
 
   private List<ItemPart> parts(Instant takenAt) throws IOException {
-    return switch (source.type().form()) {
+    return switch (parsedKey.type().form()) {
       case AUTOPILOT -> List.of(part(Autopilot.settings(json())));
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
           List.of(part(json()));
       case OPAQUE -> List.of(part(hash()));
-      case COMPANION -> List.of(part(source.isTransitArchive() ? hashOfSetFields() : hash()));
-      case NAMED_JSON -> List.of(named(Json.text(json(), "name").orElse(""), json()));
+      case COMPANION -> List.of(part(parsedKey.isTransitArchive() ? hashOfSetFields() : hash()));
+      case NAMED_JSON -> List.of(namedPart(Json.text(json(), "name").orElse(""), json()));
       case MFA_METHOD -> List.of(part(mfaMethod()));
       case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
       case ROLE_ID -> {
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
-        yield List.of(below(role, hash()));
+        yield List.of(partWithNameAppended(role, hash()));
       }
       case KV_SETTINGS -> List.of(kvSettings());
       case KV_METADATA -> List.of(kvSecret(takenAt));
       case IDENTITIES ->
-          IdentityBucket.read(source.key(), content).identities().stream()
-              .map(identity -> identity.toPart(source))
+          IdentityBucket.read(parsedKey.storageKey(), content).identities().stream()
+              .map(identity -> identity.toPart(parsedKey))
               .toList();
       case MOUNTS -> mounts();
-      case AUDIT_DEVICES -> entries().stream().map(entry -> below(ownName(entry), entry)).toList();
+      case AUDIT_DEVICES ->
+          entries().stream()
+              .map(entry -> partWithNameAppended(pathWithoutSlash(entry), entry))
+              .toList();
       case NAMESPACE -> {
-        String path = source.path() + ownName(json()).replaceFirst("(?s).*/", "");
-        yield List.of(new ItemPart(source, source.type(), source.key(), path, json()));
+        String path = parsedKey.path() + pathWithoutSlash(json()).replaceFirst("(?s).*/", "");
+        yield List.of(
+            new ItemPart(parsedKey, parsedKey.type(), parsedKey.storageKey(), path, json()));
       }
       case KV_VERSION, TUNING, ENGINE_KEY, SEAL, CORE, LOCKED, NOISE, UNKNOWN -> List.of(unknown());
     };
   }
 
   private ItemPart part(JsonObject fields) {
-    return below("", fields);
+    return partWithNameAppended("", fields);
   }
 
   /**
    * Returns a part whose path is the path derived from the storage key, followed by a name that was
    * read from the record's content.
    */
-  private ItemPart below(String name, JsonObject fields) {
-    String id = source.itemId(name);
-    return new ItemPart(source, source.type(), id, source.path() + name, fields);
+  private ItemPart partWithNameAppended(String name, JsonObject fields) {
+    String id = parsedKey.itemId(name);
+    return new ItemPart(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
   }
 
-  private ItemPart named(String name, JsonObject fields) {
-    String path = source.path();
+  private ItemPart namedPart(String name, JsonObject fields) {
+    String path = parsedKey.path();
     String named = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
-    return new ItemPart(source, source.type(), source.key(), named, fields);
+    return new ItemPart(parsedKey, parsedKey.type(), parsedKey.storageKey(), named, fields);
   }
 
   private ItemPart unknown() {
-    return new ItemPart(source, source.type(), "record " + source.key(), source.path(), hash());
+    return new ItemPart(
+        parsedKey, parsedKey.type(), "record " + parsedKey.storageKey(), parsedKey.path(), hash());
   }
 
   /**
@@ -109,7 +114,8 @@ public final class RecordReader {
    */
   private ItemPart kvSettings() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
-    return new ItemPart(source, source.type(), source.key(), source.path(), settings);
+    return new ItemPart(
+        parsedKey, parsedKey.type(), parsedKey.storageKey(), parsedKey.path(), settings);
   }
 
   private ItemPart kvSecret(Instant takenAt) {
@@ -121,9 +127,9 @@ public final class RecordReader {
             "created_time", secret.createdAt().map(Instant::toString),
             "deleted_versions", secret.deletedVersions(takenAt),
             "destroyed_versions", secret.destroyedVersions(),
-            "stored_versions", secret.readableVersions());
+            "stored_versions", secret.undestroyedVersions());
     fields.asMap().putAll(secret.settings().asMap());
-    ItemPart part = below(secret.name(), fields);
+    ItemPart part = partWithNameAppended(secret.name(), fields);
     part.isSoftDeleted = secret.isDeleted(takenAt);
     part.changedAt = secret.changedAt(takenAt);
     return part;
@@ -132,21 +138,21 @@ public final class RecordReader {
   private List<ItemPart> mounts() throws IOException {
     List<ItemPart> parts = new ArrayList<>();
     for (JsonObject entry : entries()) {
-      Mount mount = new Mount(source.name().replaceFirst("^(core/[^/]+).*", "$1"), entry);
-      String path = source.namespace() + mount.path();
-      String folder = source.folder() + mount.folder();
-      JsonObject place = Json.of("path", path, "tainted", mount.isHalfRemoved());
-      ItemPart part = new ItemPart(source, source.type(), folder, path, place);
-      part.isAutomatic = mount.isPermanent();
+      Mount mount = new Mount(parsedKey.relativeKey().replaceFirst("^(core/[^/]+).*", "$1"), entry);
+      String path = parsedKey.namespace() + mount.path();
+      String prefix = parsedKey.mountStoragePrefix() + mount.storagePrefix();
+      JsonObject place = Json.of("path", path, "tainted", mount.isTainted());
+      ItemPart part = new ItemPart(parsedKey, parsedKey.type(), prefix, path, place);
+      part.isCreatedByServer = mount.existsInEveryNamespace();
       String tune = (mount.isAuthMethod() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
       ItemPart tuning =
           new ItemPart(
-              source,
+              parsedKey,
               ItemTable.TUNING,
-              "tuning " + folder,
-              source.namespace() + tune,
-              Upgrades.withOwnHeader(entry));
-      tuning.describedMount = Optional.of(path);
+              "tuning " + prefix,
+              parsedKey.namespace() + tune,
+              Upgrades.withLocationHeader(entry));
+      tuning.tunedMountPath = Optional.of(path);
       parts.addAll(List.of(part, tuning));
     }
     return parts;
@@ -161,12 +167,12 @@ public final class RecordReader {
     return table.has("entries") ? Json.objects(table, "entries") : List.of(table);
   }
 
-  private static String ownName(JsonObject entry) {
+  private static String pathWithoutSlash(JsonObject entry) {
     return Json.text(entry, "path").orElse("").replaceFirst("/$", "");
   }
 
   private JsonObject json() throws IOException {
-    return StoredJson.parse(source.key(), content);
+    return StoredJson.parse(parsedKey.storageKey(), content);
   }
 
   private JsonObject mfaMethod() {
@@ -191,7 +197,7 @@ public final class RecordReader {
             MfaEnforcementField.IDENTITY_GROUP_IDS,
             MfaEnforcementField.IDENTITY_ENTITY_IDS,
             MfaEnforcementField.ID);
-    return named(
+    return namedPart(
         enforcement.text(MfaEnforcementField.NAME),
         Json.of(
             "name",

@@ -7,30 +7,31 @@ import java.util.regex.Pattern;
 
 /**
  * A row of the {@link ItemTable}, which describes one kind of storage record and the item that it
- * belongs to. Methods take field names as {@link Fields} does: in one space-separated string, with
- * {@code a.b} for a nested field.
+ * belongs to. Methods take field names as {@link FieldRules} does: in one space-separated string,
+ * with {@code a.b} for a nested field.
  */
 public final class RecordType {
   private final Form form;
 
   /** Matches the records' storage keys, relative to their mount's prefix. */
-  private final Pattern names;
+  private final Pattern keyPattern;
 
   /**
-   * The template for the item's API path, in which {@code $1} stands for a group of {@link #names}.
-   * It is relative to the mount, or to the namespace if it starts with a slash. For routine records
-   * ({@code NOISE}), it is instead the category under which they are counted, such as "leases".
+   * The template for the item's API path, in which {@code $1} stands for a group of {@link
+   * #keyPattern}. It is relative to the mount, or to the namespace if it starts with a slash. For
+   * routine records ({@code NOISE}), it is instead the category under which they are counted, such
+   * as "leases".
    */
-  private final String path;
+  private final String pathTemplate;
 
-  private final Fields fields = new Fields();
-  private Recreation recreation = Recreation.UNKNOWN;
-  private Optional<String> owned = Optional.empty();
+  private final FieldRules fieldRules = new FieldRules();
+  private RecreationRule recreation = RecreationRule.UNKNOWN;
+  private Optional<String> extraRecord = Optional.empty();
   private Expiry expiry = Expiry.NEVER;
-  private boolean holdsKey;
+  private boolean holdsKeyMaterial;
   private boolean isRotatedPassword;
-  private boolean onlyByName;
-  private boolean needsAnotherSystem;
+  private boolean recoveredOnlyByExactPath;
+  private boolean callsExternalSystemOnRead;
 
   /** How a record is encoded, and what it contributes to its item. */
   public enum Form {
@@ -57,7 +58,7 @@ public final class RecordType {
     MFA_ENFORCEMENT,
     /**
      * A named OIDC key, stored as JSON. Its public keys are separate records, which {@link
-     * ItemPart#ownedRecords} lists.
+     * ItemPart#extraStorageKeys} lists.
      */
     OIDC_KEY,
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
@@ -75,7 +76,7 @@ public final class RecordType {
     APP_ROLE,
     /** The index entry that maps a role ID to its AppRole. */
     ROLE_ID,
-    /** An AppRole secret ID. See {@link ItemPart#secretIdFolder}. */
+    /** An AppRole secret ID. See {@link ItemPart#secretIdPrefix}. */
     SECRET_ID,
     /**
      * A secret ID's accessor. Its {@code secret_id_hmac} is the last segment of the secret ID's
@@ -148,7 +149,7 @@ public final class RecordType {
      * secret or a role. Configurations with defaults, secondary records and routine records don't
      * count.
      */
-    public boolean isEntry() {
+    public boolean isUserItem() {
       return switch (this) {
         case JSON,
             NAMED_JSON,
@@ -165,10 +166,10 @@ public final class RecordType {
     }
   }
 
-  private RecordType(Form form, String names, String path) {
+  private RecordType(Form form, String names, String pathTemplate) {
     this.form = form;
-    this.names = Pattern.compile(names, Pattern.DOTALL);
-    this.path = path;
+    this.keyPattern = Pattern.compile(names, Pattern.DOTALL);
+    this.pathTemplate = pathTemplate;
   }
 
   static RecordType row(Form form, String names, String path) {
@@ -183,7 +184,7 @@ public final class RecordType {
     return row(Form.SETTINGS, names, path);
   }
 
-  static RecordType noise(String names, String kind) {
+  static RecordType routine(String names, String kind) {
     return row(Form.NOISE, names, kind);
   }
 
@@ -192,7 +193,7 @@ public final class RecordType {
    * role.
    */
   static RecordType rotatedPassword(String names) {
-    RecordType row = noise(names, "rotated passwords");
+    RecordType row = routine(names, "rotated passwords");
     row.isRotatedPassword = true;
     return row;
   }
@@ -201,34 +202,34 @@ public final class RecordType {
    * Returns a row for an auth method's user, role or configuration that has the common {@code
    * token_*} settings, which may be displayed.
    */
-  static RecordType login(String names, String path) {
-    return login(Form.JSON, names, path);
+  static RecordType jsonWithTokenSettings(String names, String path) {
+    return jsonWithTokenSettings(Form.JSON, names, path);
   }
 
-  static RecordType login(Form form, String names, String path) {
+  static RecordType jsonWithTokenSettings(Form form, String names, String path) {
     return row(form, names, path)
-        .shows("token_policies policies Policies token_bound_cidrs token_num_uses")
-        .shows("token_no_default_policy")
-        .showsDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
+        .showing("token_policies policies Policies token_bound_cidrs token_num_uses")
+        .showing("token_no_default_policy")
+        .showingDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
   }
 
-  RecordType shows(String shown) {
-    fields.shows(shown);
+  RecordType showing(String shown) {
+    fieldRules.showValues(shown);
     return this;
   }
 
   RecordType withDocument(String field) {
-    fields.withDocument(field);
+    fieldRules.withDocument(field);
     return this;
   }
 
-  RecordType showsDurations(String shown) {
-    fields.showsDurations(shown);
+  RecordType showingDurations(String shown) {
+    fieldRules.showDurations(shown);
     return this;
   }
 
   RecordType withCredentials(String credentials) {
-    fields.withCredentials(credentials);
+    fieldRules.withCredentials(credentials);
     return this;
   }
 
@@ -239,43 +240,43 @@ public final class RecordType {
    * @param others the fields that this secret is tied to, such as a username, URL or certificate
    */
   RecordType withAccount(String password, String others) {
-    fields.withAccount(password, others);
+    fieldRules.withAccount(password, others);
     return this;
   }
 
-  RecordType ignores(String ignored) {
-    fields.ignores(ignored);
+  RecordType ignoring(String ignored) {
+    fieldRules.ignore(ignored);
     return this;
   }
 
-  RecordType hasMap(String field) {
-    fields.hasMap(field);
+  RecordType withUserMap(String field) {
+    fieldRules.markUserMap(field);
     return this;
   }
 
-  RecordType nests(String objects) {
-    fields.nests(objects);
+  RecordType withNested(String objects) {
+    fieldRules.markNested(objects);
     return this;
   }
 
   RecordType withDefaults(JsonObject defaults) {
-    fields.withDefaults(defaults);
+    fieldRules.withDefaults(defaults);
     return this;
   }
 
   /**
    * Marks credentials that the server rotates on its own. A rotation isn't reported as a change.
    */
-  RecordType rotates(String credentials) {
-    return withCredentials(credentials).ignores(credentials);
+  RecordType withRotatedCredentials(String credentials) {
+    return withCredentials(credentials).ignoring(credentials);
   }
 
   /**
    * Marks fields that the server periodically downloads from the URL in {@code addressField}. They
    * count as unchanged as long as the URL is the same.
    */
-  RecordType downloads(String downloaded, String addressField) {
-    fields.downloads(downloaded, addressField);
+  RecordType withDownloadedFields(String downloaded, String addressField) {
+    fieldRules.markDownloaded(downloaded, addressField);
     return this;
   }
 
@@ -283,12 +284,12 @@ public final class RecordType {
    * Sets the rule that reads the item's expiry time, after which the server may delete the item on
    * its own.
    */
-  RecordType expires(Expiry rule) {
+  RecordType withExpiry(Expiry rule) {
     expiry = rule;
     return this;
   }
 
-  RecordType isCreatedAgainIf(Recreation rule) {
+  RecordType withRecreationRule(RecreationRule rule) {
     recreation = rule;
     return this;
   }
@@ -296,13 +297,13 @@ public final class RecordType {
   /**
    * Declares an additional record or storage prefix that the item needs to work, and that is
    * recovered with it. The server changes such records on its own, so also give them a {@code
-   * noise} row.
+   * routine} row.
    *
    * @param records the storage key or prefix, relative to the mount, in which {@code $1} stands for
    *     a group of this row's regex
    */
-  RecordType owns(String records) {
-    owned = Optional.of(records);
+  RecordType withExtraRecord(String records) {
+    extraRecord = Optional.of(records);
     return this;
   }
 
@@ -310,8 +311,8 @@ public final class RecordType {
    * Marks the item as a cryptographic key, such as a transit key or a CA. If a different key has
    * taken its name, {@code undo} renames that key instead of deleting it.
    */
-  RecordType holdsKey() {
-    holdsKey = true;
+  RecordType withKeyMaterial() {
+    holdsKeyMaterial = true;
     return this;
   }
 
@@ -319,8 +320,8 @@ public final class RecordType {
    * Marks the item as recovered only if the user gives its exact path, and not a prefix that
    * contains it.
    */
-  RecordType onlyByName() {
-    onlyByName = true;
+  RecordType recoveredOnlyByExactPath() {
+    recoveredOnlyByExactPath = true;
     return this;
   }
 
@@ -328,8 +329,8 @@ public final class RecordType {
    * Marks the item as one that the server can't return through its API without calling an external
    * system.
    */
-  RecordType needsAnotherSystem() {
-    needsAnotherSystem = true;
+  RecordType withExternalCallOnRead() {
+    callsExternalSystemOnRead = true;
     return this;
   }
 
@@ -337,23 +338,24 @@ public final class RecordType {
     return form;
   }
 
-  public String path() {
-    return path;
+  public String pathTemplate() {
+    return pathTemplate;
   }
 
-  public Fields fields() {
-    return fields;
+  public FieldRules fieldRules() {
+    return fieldRules;
   }
 
-  public boolean isKey() {
-    return holdsKey;
+  public boolean holdsKeyMaterial() {
+    return holdsKeyMaterial;
   }
 
   /**
    * Returns whether a recreated item of this type can always be distinguished from the original.
    */
-  public boolean hasId() {
-    return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
+  public boolean canDetectRecreation() {
+    return form.isStoredById()
+        || (!recreation.equals(RecreationRule.UNKNOWN) && form != Form.OIDC_KEY);
   }
 
   /**
@@ -361,35 +363,35 @@ public final class RecordType {
    * true for roles, and false for a mount's single configuration.
    */
   public boolean hasManyItems() {
-    return names.pattern().contains(".+");
+    return keyPattern.pattern().contains(".+");
   }
 
   public boolean isRotatedPassword() {
     return isRotatedPassword;
   }
 
-  public boolean isOnlyByName() {
-    return onlyByName;
+  public boolean isRecoveredOnlyByExactPath() {
+    return recoveredOnlyByExactPath;
   }
 
-  public boolean isReadLocally() {
-    return !needsAnotherSystem;
+  public boolean isReadableWithoutExternalCall() {
+    return !callsExternalSystemOnRead;
   }
 
   Expiry expiry() {
     return expiry;
   }
 
-  Recreation recreation() {
+  RecreationRule recreation() {
     return recreation;
   }
 
-  Optional<String> owned() {
-    return owned;
+  Optional<String> extraRecord() {
+    return extraRecord;
   }
 
   boolean matches(String name) {
-    return names.matcher(name).matches();
+    return keyPattern.matcher(name).matches();
   }
 
   /**
@@ -397,7 +399,7 @@ public final class RecordType {
    * captures from a storage key, which is relative to its mount.
    */
   String fill(String template, String name) {
-    Matcher match = names.matcher(name);
+    Matcher match = keyPattern.matcher(name);
     if (!match.matches()) {
       throw new IllegalStateException("The row doesn't match its record");
     }

@@ -50,25 +50,25 @@ public final class StalePasswords {
    */
   public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
-    String folder = snapshot.folderOf(mount);
+    String prefix = snapshot.storagePrefixOf(mount);
     Map<String, byte[]> marked = new HashMap<>();
     if (hasStaticRoles(mount.entry())) {
       snapshot
           .snapshot()
           .scan(
-              List.of(folder + STATIC_ROLES),
+              List.of(prefix + STATIC_ROLES),
               (key, role) -> marked.put(key, markRole(role.read())));
     }
     if (hasLibraries(mount.entry())) {
       snapshot
           .snapshot()
-          .scan(List.of(folder + CHECK_OUTS), (key, _) -> marked.put(key, heldCheckOut()));
+          .scan(List.of(prefix + CHECK_OUTS), (key, _) -> marked.put(key, heldCheckOut()));
     }
     return marked;
   }
 
   public static byte[] markRole(byte[] stored) {
-    Optional<JsonObject> role = Json.object(new String(stored, UTF_8));
+    Optional<JsonObject> role = Json.parseObject(new String(stored, UTF_8));
     role.ifPresent(fields -> fields.addProperty(MARK, true));
     return role.map(fields -> fields.toString().getBytes(UTF_8)).orElse(stored);
   }
@@ -91,7 +91,7 @@ public final class StalePasswords {
    */
   public static Set<String> heldAccounts(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
-    String prefix = snapshot.folderOf(mount) + CHECK_OUTS;
+    String prefix = snapshot.storagePrefixOf(mount) + CHECK_OUTS;
     Set<String> accounts = new HashSet<>();
     snapshot
         .snapshot()

@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  */
 public final class StoredItem {
   private final ItemPart first;
-  private Optional<ItemPart> main = Optional.empty();
+  private Optional<ItemPart> mainPart = Optional.empty();
 
   /** The decrypted content of all the item's records, by storage key. */
   private final Map<String, byte[]> records = new TreeMap<>();
@@ -41,9 +41,9 @@ public final class StoredItem {
 
   /**
    * The storage keys of the additional records that the item needs to work, such as an OIDC key's
-   * public keys. See {@link ItemPart#ownedRecords}.
+   * public keys. See {@link ItemPart#extraStorageKeys}.
    */
-  private final Set<String> ownedKeys = new TreeSet<>();
+  private final Set<String> extraStorageKeys = new TreeSet<>();
 
   /**
    * The secret IDs of an AppRole, each with the storage keys of its own record and of its
@@ -58,42 +58,42 @@ public final class StoredItem {
   /**
    * Reads the wanted items from a snapshot, and returns them by item ID.
    *
-   * @param names the resolver for storage keys. It can come from an older snapshot, so that mounts
-   *     that were moved since keep their old paths
-   * @param folders the storage prefixes to search
+   * @param keyParser the resolver for storage keys. It can come from an older snapshot, so that
+   *     mounts that were moved since keep their old paths
+   * @param prefixes the storage prefixes to search
    * @param wanted selects the records to read, given the item's Vault path and the record's parsed
    *     storage key
    */
   public static Map<String, StoredItem> find(
       OpenSnapshot snapshot,
-      RecordNames names,
-      Collection<String> folders,
-      BiPredicate<String, RecordName> wanted)
+      StorageKeyParser keyParser,
+      Collection<String> prefixes,
+      BiPredicate<String, ParsedStorageKey> wanted)
       throws IOException {
     Map<String, StoredItem> items = new LinkedHashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        folders,
+        prefixes,
         (key, encrypted) -> {
-          RecordName name = names.of(key);
-          if (mayBeWanted(name, wanted)) {
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          if (mayBeWanted(parsedKey, wanted)) {
             byte[] content = encrypted.read();
-            ItemPart part = RecordReader.read(name, content, takenAt).getFirst();
-            if (wanted.test(part.path(), name)) {
+            ItemPart part = RecordReader.read(parsedKey, content, takenAt).getFirst();
+            if (wanted.test(part.path(), parsedKey)) {
               items.computeIfAbsent(part.id(), _ -> new StoredItem(part)).add(part, content);
             }
           }
         });
-    addSecretIds(snapshot, names, items.values());
+    addSecretIds(snapshot, keyParser, items.values());
     addOwnedRecords(snapshot, items.values());
-    OidcClients.attach(
-        snapshot, items.values().stream().flatMap(item -> item.main.stream()).toList());
+    OidcClients.attachToKeys(
+        snapshot, items.values().stream().flatMap(item -> item.mainPart.stream()).toList());
     return items;
   }
 
   /** Returns an item that has only this record. */
-  public static StoredItem of(RecordName name, byte[] content, Instant takenAt) {
-    ItemPart part = RecordReader.read(name, content, takenAt).getFirst();
+  public static StoredItem of(ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
+    ItemPart part = RecordReader.read(parsedKey, content, takenAt).getFirst();
     StoredItem item = new StoredItem(part);
     item.add(part, content);
     return item;
@@ -105,10 +105,10 @@ public final class StoredItem {
    */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
-    StoredItem copy = of(source(), content, first.takenAt());
+    StoredItem copy = of(parsedKey(), content, first.takenAt());
     records.forEach(copy.records::putIfAbsent);
     copy.companions.putAll(companions);
-    copy.ownedKeys.addAll(ownedKeys);
+    copy.extraStorageKeys.addAll(extraStorageKeys);
     copy.secretIds.putAll(secretIds);
     return copy;
   }
@@ -116,12 +116,12 @@ public final class StoredItem {
   /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
     StoredItem copy = new StoredItem(first);
-    copy.main = main;
+    copy.mainPart = mainPart;
     copy.records.putAll(records);
     copy.companions.putAll(companions);
-    copy.ownedKeys.addAll(ownedKeys);
+    copy.extraStorageKeys.addAll(extraStorageKeys);
     secretIds.forEach((secretId, own) -> {
-      if (keys.contains(secretId.source().key())) {
+      if (keys.contains(secretId.parsedKey().storageKey())) {
         own.forEach(copy.records::remove);
       } else {
         copy.secretIds.put(secretId, own);
@@ -134,20 +134,21 @@ public final class StoredItem {
    * Returns whether a record needs to be decrypted to find the wanted items. If the storage key
    * reveals the item's path, the filter is applied to that path first.
    */
-  private static boolean mayBeWanted(RecordName name, BiPredicate<String, RecordName> wanted) {
-    return switch (name.type().form()) {
+  private static boolean mayBeWanted(
+      ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> wanted) {
+    return switch (parsedKey.type().form()) {
       case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
       case NOISE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
-      default -> wanted.test(name.path(), name);
+      default -> wanted.test(parsedKey.path(), parsedKey);
     };
   }
 
   private void add(ItemPart part, byte[] content) {
-    records.put(part.source().key(), content);
+    records.put(part.parsedKey().storageKey(), content);
     if (part.isMain()) {
-      main = Optional.of(part);
+      mainPart = Optional.of(part);
     } else {
-      companions.put(part.source().key(), part.fields());
+      companions.put(part.parsedKey().storageKey(), part.fields());
     }
   }
 
@@ -155,16 +156,17 @@ public final class StoredItem {
       throws IOException {
     Map<String, StoredItem> owners = new HashMap<>();
     for (StoredItem item : items) {
-      item.main.ifPresent(part -> part.ownedRecords().forEach(key -> owners.put(key, item)));
+      item.mainPart.ifPresent(
+          part -> part.extraStorageKeys().forEach(key -> owners.put(key, item)));
     }
     snapshot.scan(
         owners.keySet(),
         (key, content) -> {
-          String folder = key.substring(0, key.lastIndexOf('/') + 1);
-          StoredItem owner = owners.getOrDefault(key, owners.get(folder));
+          String prefix = key.substring(0, key.lastIndexOf('/') + 1);
+          StoredItem owner = owners.getOrDefault(key, owners.get(prefix));
           if (owner != null) {
             owner.records.put(key, content.read());
-            owner.ownedKeys.add(key);
+            owner.extraStorageKeys.add(key);
           }
         });
   }
@@ -174,31 +176,33 @@ public final class StoredItem {
    * where its secret IDs are stored, and each accessor is matched to a secret ID by HMAC.
    */
   private static void addSecretIds(
-      OpenSnapshot snapshot, RecordNames names, Collection<StoredItem> items) throws IOException {
+      OpenSnapshot snapshot, StorageKeyParser keyParser, Collection<StoredItem> items)
+      throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
-    items.forEach(item -> item.secretIdFolder().ifPresent(folder -> roles.put(folder, item)));
+    items.forEach(item -> item.secretIdPrefix().ifPresent(prefix -> roles.put(prefix, item)));
     Map<String, Map.Entry<StoredItem, List<String>>> byHmac = new HashMap<>();
-    Set<String> accessorFolders = new HashSet<>();
+    Set<String> accessorPrefixes = new HashSet<>();
     snapshot.scan(
         roles.keySet(),
         (key, encrypted) -> {
-          RecordName name = names.of(key);
-          StoredItem role = Objects.requireNonNull(roles.get(name.secretIdFolder()));
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          StoredItem role = Objects.requireNonNull(roles.get(parsedKey.secretIdPrefix()));
           byte[] content = encrypted.read();
           List<String> keys = new ArrayList<>(List.of(key));
           role.records.put(key, content);
           role.secretIds.put(
-              RecordReader.read(name, content, role.first.takenAt()).getFirst(), keys);
-          String hmac = key.substring(name.secretIdFolder().length());
-          byHmac.put(name.folder() + hmac, Map.entry(role, keys));
-          accessorFolders.add(name.folder() + "accessor");
+              RecordReader.read(parsedKey, content, role.first.takenAt()).getFirst(), keys);
+          String hmac = key.substring(parsedKey.secretIdPrefix().length());
+          byHmac.put(parsedKey.mountStoragePrefix() + hmac, Map.entry(role, keys));
+          accessorPrefixes.add(parsedKey.mountStoragePrefix() + "accessor");
         });
     snapshot.scan(
-        accessorFolders,
+        accessorPrefixes,
         (key, encrypted) -> {
           byte[] content = encrypted.read();
           String hmac = Json.text(StoredJson.parse(key, content), "secret_id_hmac").orElse("");
-          Map.Entry<StoredItem, List<String>> owner = byHmac.get(names.of(key).folder() + hmac);
+          Map.Entry<StoredItem, List<String>> owner =
+              byHmac.get(keyParser.parse(key).mountStoragePrefix() + hmac);
           if (owner != null) {
             owner.getKey().records.put(key, content);
             owner.getValue().add(key);
@@ -213,35 +217,35 @@ public final class StoredItem {
 
   /** Returns the item's Vault path, including its namespace. */
   public String path() {
-    return main.orElse(first).path();
+    return mainPart.orElse(first).path();
   }
 
   /**
    * Returns the parsed storage key of the item's main record, or of a secondary record if the main
    * record is missing.
    */
-  public RecordName source() {
-    return main.orElse(first).source();
+  public ParsedStorageKey parsedKey() {
+    return mainPart.orElse(first).parsedKey();
   }
 
   /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
-  public Optional<ItemPart> main() {
-    return main;
+  public Optional<ItemPart> mainPart() {
+    return mainPart;
   }
 
   /** Returns how the fields of this type of item are compared and stored. */
-  public Fields fieldRules() {
-    return source().type().fields();
+  public FieldRules fieldRules() {
+    return parsedKey().type().fieldRules();
   }
 
   /** Returns the fields of the item's main record, in the flattened form that comparisons use. */
   public JsonObject fields() {
-    return main.orElseThrow().fields();
+    return mainPart.orElseThrow().fields();
   }
 
   /** Returns the item's main record as a new JSON object, in its stored form and not flattened. */
   public JsonObject json() throws IOException {
-    String key = source().key();
+    String key = parsedKey().storageKey();
     return StoredJson.parse(key, Objects.requireNonNull(records.get(key)));
   }
 
@@ -253,12 +257,12 @@ public final class StoredItem {
    * Returns the storage keys of the item's additional records that the server changes on its own,
    * such as an OIDC key's public keys.
    */
-  public Set<String> ownedKeys() {
-    return Collections.unmodifiableSet(ownedKeys);
+  public Set<String> extraStorageKeys() {
+    return Collections.unmodifiableSet(extraStorageKeys);
   }
 
-  public Optional<String> secretIdFolder() {
-    return main.flatMap(ItemPart::secretIdFolder);
+  public Optional<String> secretIdPrefix() {
+    return mainPart.flatMap(ItemPart::secretIdPrefix);
   }
 
   public int secretIdCount() {
@@ -277,8 +281,8 @@ public final class StoredItem {
    * Returns the storage keys of this AppRole's secret IDs that may have expired or been used up by
    * the time of the later state's snapshot, and those of their accessors.
    */
-  public Set<String> spentUntil(StoredItem later) {
-    return secretIdKeys(secretId -> !secretId.lastsUntil(later.first.takenAt()));
+  public Set<String> secretIdKeysPossiblySpentBy(StoredItem later) {
+    return secretIdKeys(secretId -> !secretId.isSecretIdSurelyValidAt(later.first.takenAt()));
   }
 
   /**
@@ -288,9 +292,10 @@ public final class StoredItem {
   public List<String> credentialsLostIn(StoredItem later) {
     List<String> lost =
         new ArrayList<>(
-            ItemComparison.forward(main.orElseThrow(), later.main.orElseThrow()).credentials());
+            ItemComparison.forward(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+                .credentials());
     Set<String> secrets = secretIdKeys(_ -> true);
-    Set<String> spent = spentUntil(later);
+    Set<String> spent = secretIdKeysPossiblySpentBy(later);
     if (secrets.stream().anyMatch(key -> !spent.contains(key) && !later.records.containsKey(key))) {
       lost.add("secret IDs");
     }
@@ -306,7 +311,7 @@ public final class StoredItem {
     // A snapshot's time is rounded to the nearest second.
     Instant latest = earlier.first.takenAt().minusMillis(500);
     return secretIds.keySet().stream()
-        .filter(secretId -> !earlier.records.containsKey(secretId.source().key()))
+        .filter(secretId -> !earlier.records.containsKey(secretId.parsedKey().storageKey()))
         .filter(secretId -> secretId.wasIssuedBefore(latest))
         .flatMap(secretId -> Json.text(secretId.fields(), "secret_id_accessor").stream())
         .sorted()
@@ -315,11 +320,12 @@ public final class StoredItem {
 
   /** Returns whether a later item is the same item, and not one recreated under its name. */
   public boolean isSameItemAs(StoredItem later) {
-    return !ItemComparison.forward(main.orElseThrow(), later.main.orElseThrow()).isCreatedAgain();
+    return !ItemComparison.forward(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+        .isRecreated();
   }
 
   /** Returns whether the item is a config record, whose defaults apply if it is missing. */
   public boolean isSettings() {
-    return source().type().form() == RecordType.Form.SETTINGS;
+    return parsedKey().type().form() == RecordType.Form.SETTINGS;
   }
 }

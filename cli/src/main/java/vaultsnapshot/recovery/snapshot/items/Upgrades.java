@@ -15,16 +15,16 @@ import vaultsnapshot.core.text.Json;
  * <table>
  *   <caption>The known changes</caption>
  *   <tr><th>version<th>change<th>rule
- *   <tr><td>OpenBao 2.7<td>rewrites the policy {@code response-wrapping}<td>{@link #OWN_POLICIES}
+ *   <tr><td>OpenBao 2.7<td>rewrites the policy {@code response-wrapping}<td>{@link #SERVER_MANAGED_POLICIES}
  *   <tr><td>OpenBao 2.7<td>adds an empty {@code external_key_ref} to each version of a transit key
  *       <td>{@link #withoutUnsetFields}
  *   <tr><td>Vault 2.0<td>allows the header {@code Location} in {@code identity/}
- *       <td>{@link #withOwnHeader}
+ *       <td>{@link #withLocationHeader}
  * </table>
  */
 public final class Upgrades {
   /** The policies that the server writes itself, and refuses to change. */
-  static final Set<String> OWN_POLICIES = Set.of("root", "response-wrapping");
+  static final Set<String> SERVER_MANAGED_POLICIES = Set.of("root", "response-wrapping");
 
   /**
    * The name of a policy that is built into Vault. In OpenBao, it is an ordinary name that users
@@ -33,12 +33,12 @@ public final class Upgrades {
   static final String VAULT_POLICY = "control-group";
 
   private static final String HEADERS = "allowed_response_headers";
-  private static final JsonPrimitive OWN_HEADER = new JsonPrimitive("Location");
+  private static final JsonPrimitive LOCATION_HEADER = new JsonPrimitive("Location");
 
   private Upgrades() {}
 
-  public static boolean isOwnPolicy(String name, boolean isOpenBao) {
-    return OWN_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
+  public static boolean isServerManagedPolicy(String name, boolean isOpenBao) {
+    return SERVER_MANAGED_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
   }
 
   /**
@@ -54,7 +54,7 @@ public final class Upgrades {
     if (value instanceof JsonObject object) {
       JsonObject fields = new JsonObject();
       object.asMap().forEach((name, field) -> fields.add(name, withoutUnsetFields(field)));
-      fields.entrySet().removeIf(field -> !Fields.isSet(field.getValue()));
+      fields.entrySet().removeIf(field -> !FieldRules.isSet(field.getValue()));
       return fields;
     }
     return value;
@@ -66,15 +66,15 @@ public final class Upgrades {
    *
    * @param entry a mount's JSON, from the stored mount table or from the API
    */
-  public static JsonObject withOwnHeader(JsonObject entry) {
+  public static JsonObject withLocationHeader(JsonObject entry) {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {
       return entry;
     }
     JsonObject upgraded = entry.deepCopy();
     JsonObject config = Json.objectOrEmpty(upgraded, "config");
     JsonArray headers = config.get(HEADERS) instanceof JsonArray list ? list : new JsonArray();
-    if (!headers.contains(OWN_HEADER)) {
-      headers.add(OWN_HEADER);
+    if (!headers.contains(LOCATION_HEADER)) {
+      headers.add(LOCATION_HEADER);
     }
     config.add(HEADERS, headers);
     upgraded.add("config", config);

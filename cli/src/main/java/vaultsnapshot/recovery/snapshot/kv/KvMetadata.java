@@ -222,7 +222,7 @@ public final class KvMetadata {
   }
 
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
-  public List<Long> readableVersions() {
+  public List<Long> undestroyedVersions() {
     List<Long> readable = new ArrayList<>(versions.size());
     for (Version version : versions) {
       if (!version.destroyed()) {
@@ -234,7 +234,7 @@ public final class KvMetadata {
   }
 
   /** Returns the newest version's deletion time, past or scheduled. */
-  public Optional<Instant> end() {
+  public Optional<Instant> newestDeletionTime() {
     return version(currentVersion).map(Version::deletion).filter(Instant.EPOCH::isBefore);
   }
 
@@ -242,7 +242,7 @@ public final class KvMetadata {
    * Returns the version that was written at exactly this time, unless it is destroyed or has a
    * deletion time.
    */
-  public Optional<Long> lastingVersionOf(Instant written) {
+  public Optional<Long> undeletedVersionWrittenAt(Instant written) {
     return versions.stream()
         .filter(version -> version.created().equals(written))
         .filter(version -> !version.destroyed() && version.deletion().equals(Instant.EPOCH))
@@ -255,7 +255,7 @@ public final class KvMetadata {
    * delete_version_after} was exactly {@code lifetime}, and returns their deletion times by version
    * number. Destroyed versions are left out.
    */
-  public Map<Long, Instant> endsAfter(Duration lifetime, Instant writtenSince) {
+  public Map<Long, Instant> findScheduledDeletions(Duration lifetime, Instant writtenSince) {
     Map<Long, Instant> ends = new TreeMap<>();
     versions.stream()
         .filter(version -> !version.destroyed() && version.created().isAfter(writtenSince))

@@ -11,38 +11,39 @@ import vaultsnapshot.recovery.snapshot.Namespace;
  * A KV secrets engine.
  *
  * @param path the mount path, with a trailing slash
- * @param storage the storage prefix of the engine's entries
- * @param versioned whether the engine is KV v2
+ * @param dataStoragePrefix the storage prefix of the engine's entries
+ * @param isVersioned whether the engine is KV v2
  */
-public record KvMount(String path, String storage, boolean versioned) {
+public record KvMount(String path, String dataStoragePrefix, boolean isVersioned) {
   private static final byte[] NAMESPACES = "namespaces/".getBytes(US_ASCII);
   private static final byte[] METADATA = "metadata/".getBytes(US_ASCII);
 
   /** Returns the mount as a KV engine, or nothing if it has another type. */
   public static Optional<KvMount> of(Mount engine, Namespace namespace) {
-    String folder = namespace.folderOf(engine);
-    return switch (engine.kind()) {
-      case Mount.KV_V1 -> Optional.of(new KvMount(engine.path(), folder, false));
+    String prefix = namespace.storagePrefixOf(engine);
+    return switch (engine.typeAndVersion()) {
+      case Mount.KV_V1 -> Optional.of(new KvMount(engine.path(), prefix, false));
       case Mount.KV_V2 ->
-          Optional.of(new KvMount(engine.path(), folder + engine.backendUuid() + "/", true));
+          Optional.of(new KvMount(engine.path(), prefix + engine.backendUuid() + "/", true));
       default -> Optional.empty();
     };
   }
 
   /**
-   * Returns the mount's whole storage prefix. For KV v2, this is the parent of {@code storage},
-   * because that engine keeps its entries one level deeper, under a second UUID.
+   * Returns the mount's whole storage prefix. For KV v2, this is the parent of {@code
+   * dataStoragePrefix}, because that engine keeps its entries one level deeper, under a second
+   * UUID.
    */
-  String folder() {
-    return versioned ? storage.replaceFirst("[^/]+/$", "") : storage;
+  String mountStoragePrefix() {
+    return isVersioned ? dataStoragePrefix.replaceFirst("[^/]+/$", "") : dataStoragePrefix;
   }
 
   /**
    * Returns the storage prefix under which each secret has exactly one entry: its metadata in KV
    * v2, or the secret itself in KV v1.
    */
-  public String namePrefix() {
-    return versioned ? storage + "metadata/" : storage;
+  public String listingStoragePrefix() {
+    return isVersioned ? dataStoragePrefix + "metadata/" : dataStoragePrefix;
   }
 
   /**

@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.Content;
-import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.UpgradeInfoField;
@@ -52,24 +52,24 @@ public record KvSecrets(Namespace namespace) {
    * that the lookup can't tell.
    */
   public boolean certainlyLacks(Mount engine, String name) throws IOException {
-    Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::versioned);
-    Optional<KvNames> names =
-        mount.isPresent() ? KvNames.of(namespace, mount.get()) : Optional.empty();
-    if (names.isEmpty()
+    Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::isVersioned);
+    Optional<KvPathCipher> cipher =
+        mount.isPresent() ? KvPathCipher.of(namespace, mount.get()) : Optional.empty();
+    if (cipher.isEmpty()
         || !PLAIN_NAME.matcher(name).matches()
         || !hasFinishedUpgrade(mount.get())) {
       return false;
     }
-    try (EntryReader sample = namespace.open();
-        EntryReader lookup = namespace.open()) {
+    try (EntryReader sample = namespace.openSnapshotReader();
+        EntryReader lookup = namespace.openSnapshotReader()) {
       // First check that the computed storage key is right for an existing secret, because another
       // server version may encrypt names differently.
-      return sample.next(mount.get().namePrefix())
-          && names
+      return sample.next(mount.get().listingStoragePrefix())
+          && cipher
               .get()
               .metadataKey(KvMetadata.read(sample.key(), namespace.decrypt(sample)).name())
               .equals(sample.key())
-          && !lookup.next(names.get().metadataKey(name.replaceFirst("/$", "")));
+          && !lookup.next(cipher.get().metadataKey(name.replaceFirst("/$", "")));
     }
   }
 
@@ -78,18 +78,18 @@ public record KvSecrets(Namespace namespace) {
    * doesn't check whether the snapshot has all of those engines' secrets.
    */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
-    String folder = path.isEmpty() ? "" : path + "/";
+    String prefix = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
         namespace.mounts().stream()
             .flatMap(engine -> KvMount.of(engine, namespace).stream())
-            .filter(mount -> mount.path().startsWith(folder) || folder.startsWith(mount.path()))
-            .sorted(Comparator.comparing(KvMount::namePrefix))
+            .filter(mount -> mount.path().startsWith(prefix) || prefix.startsWith(mount.path()))
+            .sorted(Comparator.comparing(KvMount::listingStoragePrefix))
             .toList();
-    try (EntryReader reader = namespace.open()) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
       for (KvMount mount : mounts) {
-        while (reader.next(mount.namePrefix())) {
+        while (reader.next(mount.listingStoragePrefix())) {
           ListedSecret secret = describe(mount, reader);
-          if (secret.path().startsWith(folder) || secret.path().equals(path)) {
+          if (secret.path().startsWith(prefix) || secret.path().equals(path)) {
             found.accept(secret);
           }
         }
@@ -108,23 +108,23 @@ public record KvSecrets(Namespace namespace) {
    * by one and can take minutes, and lookups can't find the unconverted ones.
    */
   private void requireUpgraded(KvMount mount) throws IOException {
-    if (!mount.versioned() || hasFinishedUpgrade(mount)) {
+    if (!mount.isVersioned() || hasFinishedUpgrade(mount)) {
       return;
     }
-    try (EntryReader reader = namespace.open()) {
-      while (reader.next(mount.folder())) {
-        if (!reader.key().startsWith(mount.storage())) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
+      while (reader.next(mount.mountStoragePrefix())) {
+        if (!reader.key().startsWith(mount.dataStoragePrefix())) {
           throw new ExplainedException(
               "%s was being upgraded to KV v2 when the snapshot was taken, so only some of its secrets can be read. Choose an earlier or later snapshot with --snapshot."
-                  .formatted(Printable.line(mount.path())));
+                  .formatted(Printable.escapeLine(mount.path())));
         }
       }
     }
   }
 
   private boolean hasFinishedUpgrade(KvMount mount) throws IOException {
-    try (EntryReader reader = namespace.open()) {
-      return reader.find(mount.storage() + "upgrading")
+    try (EntryReader reader = namespace.openSnapshotReader()) {
+      return reader.find(mount.dataStoragePrefix() + "upgrading")
           && ProtobufMessage.read(
                   reader.key(),
                   namespace.decrypt(reader),
@@ -134,8 +134,8 @@ public record KvSecrets(Namespace namespace) {
   }
 
   private ListedSecret describe(KvMount mount, EntryReader reader) throws IOException {
-    if (!mount.versioned()) {
-      String path = mount.path() + reader.key().substring(mount.storage().length());
+    if (!mount.isVersioned()) {
+      String path = mount.path() + reader.key().substring(mount.dataStoragePrefix().length());
       return new ListedSecret(path, Optional.empty(), false);
     }
     KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
@@ -147,15 +147,17 @@ public record KvSecrets(Namespace namespace) {
 
   /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
   public JsonObject engineSettings(Mount engine) throws IOException {
-    Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::versioned);
+    Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::isVersioned);
     if (mount.isEmpty()) {
       return new JsonObject();
     }
-    try (EntryReader reader = namespace.open()) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
       // An engine whose settings were never changed has no config entry. An empty message gives the
       // defaults.
       byte[] settings =
-          reader.find(mount.get().storage() + "config") ? namespace.decrypt(reader) : new byte[0];
+          reader.find(mount.get().dataStoragePrefix() + "config")
+              ? namespace.decrypt(reader)
+              : new byte[0];
       return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
     }
   }
@@ -163,7 +165,7 @@ public record KvSecrets(Namespace namespace) {
   /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
   public interface SecretFilter extends KvVersions.VersionFilter {
     /** Returns whether to read the KV v1 secret with this path below its mount. */
-    boolean wants(String name);
+    boolean recordAndTestWanted(String name);
   }
 
   /**
@@ -176,19 +178,19 @@ public record KvSecrets(Namespace namespace) {
       Mount engine,
       Collection<String> names,
       SecretFilter filter,
-      Content.Visitor<KvSecret> receiver)
+      LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(engine.path());
-    boolean hasFolder = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
-    if (hasFolder) {
+    boolean hasSecretsBelow = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
+    if (hasSecretsBelow) {
       requireComplete(mount);
     }
-    if (!mount.versioned()) {
+    if (!mount.isVersioned()) {
       readUnversioned(mount, names, filter, receiver);
-    } else if (hasFolder) {
+    } else if (hasSecretsBelow) {
       new KvVersions(namespace, mount).read(filter, receiver);
     } else {
-      new KvVersions(namespace, mount).readSome(names, filter, receiver);
+      new KvVersions(namespace, mount).readNamed(names, filter, receiver);
     }
   }
 
@@ -196,13 +198,13 @@ public record KvSecrets(Namespace namespace) {
       KvMount mount,
       Collection<String> names,
       SecretFilter filter,
-      Content.Visitor<KvSecret> receiver)
+      LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    try (EntryReader reader = namespace.open()) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
       for (String prefix : EntryReader.inStoredOrder(names)) {
-        while (reader.next(mount.storage() + prefix)) {
-          String name = reader.key().substring(mount.storage().length());
-          if (filter.wants(name)) {
+        while (reader.next(mount.dataStoragePrefix() + prefix)) {
+          String name = reader.key().substring(mount.dataStoragePrefix().length());
+          if (filter.recordAndTestWanted(name)) {
             receiver.accept(mount.path() + name, unversioned(mount.path() + name, reader));
           }
         }
@@ -210,8 +212,8 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private Content<KvSecret> unversioned(String path, EntryReader entry) {
-    Content<byte[]> data = namespace.content(entry);
+  private LazyContent<KvSecret> unversioned(String path, EntryReader entry) {
+    LazyContent<byte[]> data = namespace.content(entry);
     return () -> new KvSecret(path, StoredJson.parse(path, data.read()));
   }
 
@@ -230,14 +232,14 @@ public record KvSecrets(Namespace namespace) {
    * Finds one version of a secret, and fails if the snapshot doesn't contain it. The secret's data
    * is decrypted only when the result is read.
    */
-  public Content<KvSecret> find(String path, Optional<Long> version)
+  public LazyContent<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(path);
     String name = path.substring(mount.path().length());
-    List<Content<KvSecret>> found = new ArrayList<>();
-    if (mount.versioned()) {
+    List<LazyContent<KvSecret>> found = new ArrayList<>();
+    if (mount.isVersioned()) {
       new KvVersions(namespace, mount)
-          .readSome(
+          .readNamed(
               List.of(name),
               (metadata, _) ->
                   metadata.name().equals(name)
@@ -248,8 +250,8 @@ public record KvSecrets(Namespace namespace) {
       throw new ExplainedException(
           mount.path() + " is KV v1, which has no versions. Omit --secret-version.");
     } else {
-      try (EntryReader reader = namespace.open()) {
-        if (reader.find(mount.storage() + name)) {
+      try (EntryReader reader = namespace.openSnapshotReader()) {
+        if (reader.find(mount.dataStoragePrefix() + name)) {
           found.add(unversioned(path, reader));
         }
       }
@@ -279,10 +281,10 @@ public record KvSecrets(Namespace namespace) {
   public static Optional<String> whyUnreadable(
       String path, KvMetadata metadata, Optional<Long> version) {
     long number = metadata.numberOf(version);
-    if (metadata.readableVersions().contains(number)) {
+    if (metadata.undestroyedVersions().contains(number)) {
       return Optional.empty();
     }
-    if (metadata.readableVersions().isEmpty()) {
+    if (metadata.undestroyedVersions().isEmpty()) {
       return Optional.of(
           "The snapshot contains no readable version of %s. Choose an earlier snapshot with --snapshot."
               .formatted(path));
@@ -292,7 +294,7 @@ public record KvSecrets(Namespace namespace) {
             .formatted(
                 number,
                 path,
-                metadata.readableVersions(),
+                metadata.undestroyedVersions(),
                 metadata.describe(number).isPresent()
                     ? " Version " + number + " was destroyed before the snapshot was taken."
                     : ""));
@@ -312,10 +314,10 @@ public record KvSecrets(Namespace namespace) {
 
   private ExplainedException notFound(String path) throws IOException {
     requireNoneMistyped(List.of(path));
-    return new MissingFromSnapshotException(absence(path));
+    return new MissingFromSnapshotException(notFoundMessage(path));
   }
 
-  public static String absence(String path) {
+  public static String notFoundMessage(String path) {
     return "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
         .formatted(path);
   }
@@ -324,7 +326,7 @@ public record KvSecrets(Namespace namespace) {
    * Confirms that secrets which a lookup didn't find are really missing from the snapshot. Fails if
    * the engine was being upgraded to KV v2, or if a path looks like a mistake for one that exists.
    */
-  public void requireAbsent(Mount engine, Collection<String> paths) throws IOException {
+  public void confirmAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireUpgraded(mountOf(engine.path()));
     requireNoneMistyped(paths);
   }
@@ -342,14 +344,14 @@ public record KvSecrets(Namespace namespace) {
                     + " 'metadata/'.")
                 .formatted(path, withoutData));
       }
-      String folder = path.endsWith("/") ? path : path + "/";
-      mistakes.put(folder, isFolder(path));
+      String prefix = path.endsWith("/") ? path : path + "/";
+      mistakes.put(prefix, folderNotSecretMessage(path));
     }
     List<String> found = new ArrayList<>();
     listReadable(
         "",
         secret -> {
-          for (String path : Folders.upFrom(secret.path())) {
+          for (String path : PathPrefixes.selfAndParents(secret.path())) {
             if (found.isEmpty() && mistakes.containsKey(path)) {
               found.add(mistakes.get(path));
             }
@@ -360,7 +362,7 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private String isFolder(String path) {
+  private String folderNotSecretMessage(String path) {
     return "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
         .formatted(path);
   }

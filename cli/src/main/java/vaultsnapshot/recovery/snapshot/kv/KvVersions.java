@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -54,9 +54,9 @@ public final class KvVersions {
    * Reads, for each of the engine's secrets, the version that the filter selects. If a version's
    * data is missing from the snapshot, the receiver gets content that throws when it is read.
    */
-  void read(VersionFilter filter, Content.Visitor<KvSecret> receiver)
+  void read(VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(List.of(mount.namePrefix()), filter, receiver);
+    read(List.of(mount.listingStoragePrefix()), filter, receiver);
   }
 
   /**
@@ -64,15 +64,16 @@ public final class KvVersions {
    * directly where possible. Otherwise the filter sees all of the engine's secrets, so it must
    * reject those that aren't named.
    */
-  void readSome(Collection<String> names, VersionFilter filter, Content.Visitor<KvSecret> receiver)
+  void readNamed(
+      Collection<String> names, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
-    KvNames.of(namespace, mount)
+    KvPathCipher.of(namespace, mount)
         .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
     // If a computed storage key isn't in the snapshot, search all secrets, because the server may
     // encrypt names differently.
-    boolean hasAll = namespace.snapshot().getAll(keys).size() == names.size();
-    read(hasAll ? keys : List.of(mount.namePrefix()), filter, receiver);
+    boolean hasAll = namespace.snapshot().readAll(keys).size() == names.size();
+    read(hasAll ? keys : List.of(mount.listingStoragePrefix()), filter, receiver);
   }
 
   private KvMetadata metadata(EntryReader entry) throws IOException {
@@ -80,11 +81,11 @@ public final class KvVersions {
   }
 
   private void read(
-      Collection<String> prefixes, VersionFilter filter, Content.Visitor<KvSecret> receiver)
+      Collection<String> prefixes, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     List<Version> selected = new ArrayList<>();
     List<Version> missing;
-    try (EntryReader reader = namespace.open()) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
           KvMetadata secret = metadata(reader);
@@ -126,7 +127,7 @@ public final class KvVersions {
     List<Version> newest =
         secrets.stream().map(secret -> new Version(secret, secret.currentVersion())).toList();
     List<Version> missing;
-    try (EntryReader reader = namespace.open()) {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
       missing =
           versions.readData(
               reader,
@@ -146,7 +147,8 @@ public final class KvVersions {
 
   @FunctionalInterface
   private interface DataReceiver {
-    void accept(Version version, Content<byte[]> content) throws IOException, InterruptedException;
+    void accept(Version version, LazyContent<byte[]> content)
+        throws IOException, InterruptedException;
   }
 
   /**
@@ -155,7 +157,7 @@ public final class KvVersions {
    */
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    if (!reader.find(mount.storage() + "salt")) {
+    if (!reader.find(mount.dataStoragePrefix() + "salt")) {
       return readByTime(reader, versions, receiver);
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
@@ -177,7 +179,7 @@ public final class KvVersions {
     return mount.path() + version.secret().name();
   }
 
-  private static String createdTime(String key, Content<byte[]> version) throws IOException {
+  private static String createdTime(String key, LazyContent<byte[]> version) throws IOException {
     return ProtobufMessage.read(
         key,
         version.read(),
@@ -199,8 +201,8 @@ public final class KvVersions {
                     version -> version.secret().createdTime(version.number()),
                     TreeMap::new,
                     Collectors.toList()));
-    while (!unread.isEmpty() && reader.next(mount.storage() + "versions/")) {
-      Content<byte[]> content = namespace.content(reader);
+    while (!unread.isEmpty() && reader.next(mount.dataStoragePrefix() + "versions/")) {
+      LazyContent<byte[]> content = namespace.content(reader);
       String time = createdTime(reader.key(), content);
       List<Version> matching = unread.getOrDefault(time, List.of());
       // Versions with the same creation time can't be told apart, so they count as missing.
@@ -212,7 +214,7 @@ public final class KvVersions {
     return unread.values().stream().flatMap(List::stream).toList();
   }
 
-  private KvSecret secret(Version version, Content<byte[]> content, Instant takenAt)
+  private KvSecret secret(Version version, LazyContent<byte[]> content, Instant takenAt)
       throws IOException {
     String path = path(version);
     byte[] data =
@@ -228,7 +230,7 @@ public final class KvVersions {
   /** Returns the storage key of the data of one version of a secret. */
   public static String key(KvMount mount, String salt, String name, long version) {
     String hash = HexFormat.of().formatHex(hash(Sha256.newDigest(), salt, name, version));
-    return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+    return mount.dataStoragePrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
   public static byte[] hash(MessageDigest sha256, String salt, String name, long version) {

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /** Lists the paths of a snapshot's items, and decrypts only the records that contain a name. */
 public final class ItemPaths {
@@ -24,18 +24,18 @@ public final class ItemPaths {
     if (storagePrefixes.isEmpty()) {
       return;
     }
-    RecordNames names = new RecordNames(snapshot);
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
         storagePrefixes,
         (key, content) -> {
-          RecordName name = names.of(key);
-          RecordType.Form form = name.type().form();
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          RecordType.Form form = parsedKey.type().form();
           if (form.isStoredById() || form == RecordType.Form.KV_METADATA) {
-            RecordReader.read(name, content.read(), takenAt)
+            RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> visitor.accept(part.path(), part.id()));
-          } else if (form.isEntry()) {
-            visitor.accept(name.path(), name.path());
+          } else if (form.isUserItem()) {
+            visitor.accept(parsedKey.path(), parsedKey.path());
           }
         });
   }

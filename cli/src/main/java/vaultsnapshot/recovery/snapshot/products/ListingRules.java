@@ -77,8 +77,8 @@ public final class ListingRules {
     List<String> withoutSlash = path.subList(0, path.size() - 1);
     List<String> withSlash = new ArrayList<>(path);
     withSlash.add("");
-    return (rule.needsSlash() && competes(rule, openBao, withoutSlash, all))
-        || (rule.refusesSlash() && competes(rule, !openBao, withSlash, all));
+    return (rule.needsSlash() && mayWidenAccess(rule, openBao, withoutSlash, all))
+        || (rule.refusesSlash() && mayWidenAccess(rule, !openBao, withSlash, all));
   }
 
   /**
@@ -90,7 +90,8 @@ public final class ListingRules {
    * @param otherForm the segments of the request's path in the form, with or without the trailing
    *     slash, that this rule doesn't match
    */
-  private static boolean competes(Rule rule, boolean wins, List<String> otherForm, List<Rule> all) {
+  private static boolean mayWidenAccess(
+      Rule rule, boolean wins, List<String> otherForm, List<Rule> all) {
     // If only the source product applies a deny rule, always report the policy. The rule that then
     // allows the request in the target is often in another of the token's policies.
     return (!wins && rule.denies())

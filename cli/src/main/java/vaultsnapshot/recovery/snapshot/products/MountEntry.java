@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.snapshot.products;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
@@ -10,17 +10,17 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * A storage entry of a secrets engine or auth method, or of {@code sys/}.
  *
  * @param mountPath the mount's path, including its namespace, such as {@code team/transit/}
- * @param folder the mount's storage prefix
+ * @param storagePrefix the mount's storage prefix
  * @param name the entry's storage key relative to that prefix, such as {@code policy/payments}
  */
 public record MountEntry(
-    Mount mount, String mountPath, String folder, String name, Content<byte[]> content) {
+    Mount mount, String mountPath, String storagePrefix, String name, LazyContent<byte[]> content) {
   public JsonObject json() throws IOException {
     return StoredJson.parse(key(), content.read());
   }
 
   public String key() {
-    return folder + name;
+    return storagePrefix + name;
   }
 
   /**
@@ -28,7 +28,7 @@ public record MountEntry(
    * mount, begins with the prefix.
    */
   public boolean is(String type, String prefix) {
-    return name.startsWith(prefix) && mount.rootType().equals(type);
+    return name.startsWith(prefix) && mount.typeWithoutNsPrefix().equals(type);
   }
 
   /**
@@ -36,7 +36,7 @@ public record MountEntry(
    * of its name. With {@code keys/}, the entry {@code policy/payments} becomes {@code
    * transit/keys/payments}.
    */
-  public String pathIn(String apiFolder) {
-    return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);
+  public String pathIn(String apiPrefix) {
+    return mountPath + apiPrefix + name.substring(name.indexOf('/') + 1);
   }
 }

@@ -29,10 +29,11 @@ public record PolicyText(String rules) {
    * Matches the policy capabilities and settings that only Vault knows. A server rejects all
    * requests of a token if it can't parse one of the token's policies.
    */
-  private static final Pattern VAULTS_WORDS = words("subscribe|recover", "subscribe_event_types");
+  private static final Pattern VAULTS_WORDS =
+      keywordPattern("subscribe|recover", "subscribe_event_types");
 
   private static final Pattern OPENBAOS_WORDS =
-      words("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
+      keywordPattern("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
 
   /**
    * Matches the templated paths that every {@code default} policy has, which let a token read its
@@ -108,7 +109,8 @@ public record PolicyText(String rules) {
    */
   private Optional<Set<String>> parametersIn(String block) {
     Matcher blocks =
-        Pattern.compile(start(block) + "((?:" + STRING + "|[^{}\"])*+)(}(?!\\s*,\\s*\\{))?")
+        Pattern.compile(
+                blockOpeningRegex(block) + "((?:" + STRING + "|[^{}\"])*+)(}(?!\\s*,\\s*\\{))?")
             .matcher(rules.toLowerCase(Locale.ROOT));
     Set<String> names = new HashSet<>();
     while (blocks.find()) {
@@ -142,7 +144,7 @@ public record PolicyText(String rules) {
             .formatted(name, olderValues));
   }
 
-  private static Pattern words(String capabilities, String settings) {
+  private static Pattern keywordPattern(String capabilities, String settings) {
     return Pattern.compile(
         "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
   }
@@ -186,8 +188,8 @@ public record PolicyText(String rules) {
     return kept.toString();
   }
 
-  boolean has(String block) {
-    return Pattern.compile(start(block)).matcher(withoutParameters()).find();
+  boolean hasBlock(String block) {
+    return Pattern.compile(blockOpeningRegex(block)).matcher(withoutParameters()).find();
   }
 
   boolean hasTemplate() {
@@ -198,11 +200,11 @@ public record PolicyText(String rules) {
    * Returns whether {@code denied_parameters} names specific values. If a client sends a list,
    * Vault checks each element against those values, while OpenBao compares only the whole list.
    */
-  boolean deniesValues() {
+  boolean listsDeniedValues() {
     return listsValues("denied_parameters");
   }
 
-  boolean allowsValues() {
+  boolean listsAllowedValues() {
     return listsValues("allowed_parameters");
   }
 
@@ -211,12 +213,12 @@ public record PolicyText(String rules) {
    * list of values. An empty list means all values, in both products.
    */
   private boolean listsValues(String block) {
-    return Pattern.compile(start(block) + "(?:" + STRING + "|[^}\"\\[]|\\[\\s*])*+\\[")
+    return Pattern.compile(blockOpeningRegex(block) + "(?:" + STRING + "|[^}\"\\[]|\\[\\s*])*+\\[")
         .matcher(rules)
         .find();
   }
 
-  private static String start(String block) {
+  private static String blockOpeningRegex(String block) {
     return "(?<![\\w/-])(?<!path \")" + block + "\"?\\s*[=:]?\\s*\\[?\\s*\\{";
   }
 }

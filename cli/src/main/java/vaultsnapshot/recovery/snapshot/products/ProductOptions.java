@@ -6,43 +6,45 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * A table of the options that only Vault or only OpenBao has, and of what happens when the other
  * product gets data that uses them. {@code ProductOptionsIT} compares the table with both servers.
  */
 public final class ProductOptions {
-  private static final Place APPROLE = new Place("approle", "role/", "role/");
-  private static final Place CERT = new Place("cert", "cert/", "certs/");
-  private static final Place CERT_CONFIG = new Place("cert", "config", "config");
-  private static final Place JWT = new Place("jwt", "role/", "role/");
-  private static final Place JWT_CONFIG = new Place("jwt", "config", "config");
-  private static final Place KUBERNETES = new Place("kubernetes", "role/", "role/");
-  private static final Place KUBERNETES_CONFIG = new Place("kubernetes", "config", "config");
-  private static final Place USERPASS = new Place("userpass", "user/", "users/");
-  private static final Place DATABASE = new Place("database", "config/", "config/");
-  private static final Place OIDC_CLIENT =
-      new Place("identity", "oidc_provider/client/", "oidc/client/");
-  private static final Place ACME = new Place("pki", "config/acme", "config/acme");
-  private static final Place CRL = new Place("pki", "config/crl", "config/crl");
-  private static final Place TIDY = new Place("pki", "config/auto-tidy", "config/auto-tidy");
-  private static final Place ISSUER = new Place("pki", "config/issuer/", "issuer/");
-  private static final Place SSH = new Place("ssh", "roles/", "roles/");
-  private static final Place CORS = new Place("system", "config/cors", "config/cors");
-  private static final Place QUOTAS = new Place("system", "quotas/config", "quotas/config");
-  public static final Place PKI_ROLE = new Place("pki", "role/", "roles/");
-  public static final Place TRANSIT = new Place("transit", "policy/", "keys/");
-  public static final Place POLICY = new Place("system", "policy/", "policies/acl/");
+  private static final EntryKind APPROLE = new EntryKind("approle", "role/", "role/");
+  private static final EntryKind CERT = new EntryKind("cert", "cert/", "certs/");
+  private static final EntryKind CERT_CONFIG = new EntryKind("cert", "config", "config");
+  private static final EntryKind JWT = new EntryKind("jwt", "role/", "role/");
+  private static final EntryKind JWT_CONFIG = new EntryKind("jwt", "config", "config");
+  private static final EntryKind KUBERNETES = new EntryKind("kubernetes", "role/", "role/");
+  private static final EntryKind KUBERNETES_CONFIG =
+      new EntryKind("kubernetes", "config", "config");
+  private static final EntryKind USERPASS = new EntryKind("userpass", "user/", "users/");
+  private static final EntryKind DATABASE = new EntryKind("database", "config/", "config/");
+  private static final EntryKind OIDC_CLIENT =
+      new EntryKind("identity", "oidc_provider/client/", "oidc/client/");
+  private static final EntryKind ACME = new EntryKind("pki", "config/acme", "config/acme");
+  private static final EntryKind CRL = new EntryKind("pki", "config/crl", "config/crl");
+  private static final EntryKind TIDY =
+      new EntryKind("pki", "config/auto-tidy", "config/auto-tidy");
+  private static final EntryKind ISSUER = new EntryKind("pki", "config/issuer/", "issuer/");
+  private static final EntryKind SSH = new EntryKind("ssh", "roles/", "roles/");
+  private static final EntryKind CORS = new EntryKind("system", "config/cors", "config/cors");
+  private static final EntryKind QUOTAS = new EntryKind("system", "quotas/config", "quotas/config");
+  public static final EntryKind PKI_ROLE = new EntryKind("pki", "role/", "roles/");
+  public static final EntryKind TRANSIT = new EntryKind("transit", "policy/", "keys/");
+  public static final EntryKind POLICY = new EntryKind("system", "policy/", "policies/acl/");
 
   /**
    * The location of the settings of a KV v2 engine or secret. They are stored as protobuf, so the
    * caller converts them to JSON.
    */
-  public static final Place KV = new Place("kv", "", "config");
+  public static final EntryKind KV = new EntryKind("kv", "", "config");
 
   /** The location of any mount's tuning options, which are stored in the mount table. */
-  public static final Place MOUNT = new Place("", "", "tune");
+  public static final EntryKind MOUNT = new EntryKind("", "", "tune");
 
   private static final long ACME_MAX_TTL = Duration.ofDays(90).toNanos();
 
@@ -77,13 +79,13 @@ public final class ProductOptions {
           widens(
               POLICY,
               "denied_parameters checks on the individual values in a list",
-              policy(PolicyText::deniesValues)),
+              policy(PolicyText::listsDeniedValues)),
           widens(POLICY, "Vault's wildcard matching for LIST requests", listsMoreIn(true)),
           breaks(
               POLICY,
               "allowed_parameters checks on the individual values in a list",
-              policy(PolicyText::allowsValues)),
-          breaks(POLICY, "ignoring control_group", policy(text -> text.has("control_group"))),
+              policy(PolicyText::listsAllowedValues)),
+          breaks(POLICY, "ignoring control_group", policy(text -> text.hasBlock("control_group"))),
           breaks(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
           breaks(SSH, "',' and '*' in identity template values", ProductOptions::hasSshTemplate),
           breaks(
@@ -105,27 +107,27 @@ public final class ProductOptions {
           widens(PKI_ROLE, "allowed_ip_sans_cidr"),
           widens(PKI_ROLE, "not_after_bound", isSet("not_after_bound", "permit")),
           widens(PKI_ROLE, "not_before_bound", isSet("not_before_bound", "permit")),
-          off(
+          widensIfFalse(
               PKI_ROLE,
               "allow_globs_in_identity_templates",
               "allow_globs_in_identity_templates",
               ProductOptions::hasPkiTemplate),
-          off(
+          widensIfFalse(
               SSH,
               "allow_commas_in_identity_templates",
               "allow_commas_in_identity_templates",
               ProductOptions::hasSshTemplate),
-          off(
+          widensIfFalse(
               SSH,
               "allow_wildcards_in_identity_templates",
               "allow_wildcards_in_identity_templates",
               ProductOptions::hasSshTemplate),
-          off(
+          widensIfFalse(
               POLICY,
               "allow_slashes_in_identity_templates",
               "AllowSlashesInIdentityTemplates",
               policy(PolicyText::hasTemplate)),
-          off(
+          widensIfFalse(
               POLICY,
               "allow_wildcards_in_identity_templates",
               "AllowWildcardsInIdentityTemplates",
@@ -144,11 +146,11 @@ public final class ProductOptions {
           breaks(KV, "metadata_cas_required"),
           breaks(CORS, "allow_credentials"),
           // The following differences don't appear in the servers' API schemas.
-          widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
+          widens(POLICY, "control_group", policy(text -> text.hasBlock("control_group"))),
           widens(
               POLICY,
               "OpenBao's stricter allowed_parameters check for list values",
-              policy(PolicyText::allowsValues)),
+              policy(PolicyText::listsAllowedValues)),
           widens(POLICY, "OpenBao's wildcard matching for LIST requests", listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 
@@ -162,10 +164,11 @@ public final class ProductOptions {
    * @param key the entries' storage key or prefix, relative to the mount
    * @param path the corresponding API path, relative to the mount
    */
-  public record Place(String type, String key, String path) {
+  public record EntryKind(String type, String key, String path) {
     boolean contains(MountEntry entry) {
       // The oidc auth method is jwt under another name, so it has the same options.
-      boolean hasType = entry.mount().rootType().replaceFirst("^oidc$", "jwt").equals(type);
+      boolean hasType =
+          entry.mount().typeWithoutNsPrefix().replaceFirst("^oidc$", "jwt").equals(type);
       // The type kubernetes is both an auth method and a secrets engine. Only the auth method has
       // options in this table.
       return hasType
@@ -177,22 +180,22 @@ public final class ProductOptions {
   /**
    * An option that only Vault or only OpenBao has.
    *
-   * @param place the kind of storage entry that contains the option
+   * @param entryKind the kind of storage entry that contains the option
    * @param widensAccess true if losing the option grants more access, false if it makes something
    *     stop working
    * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
-      Place place, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
+      EntryKind entryKind, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
 
   /**
    * Returns the options that a stored entry uses and the target product doesn't have.
    *
    * @param openBao true if the target product is OpenBao, false if it is Vault
    */
-  public static List<Option> lostIn(boolean openBao, Place place, JsonObject stored) {
+  public static List<Option> lostIn(boolean openBao, EntryKind entryKind, JsonObject stored) {
     return of(!openBao).stream()
-        .filter(option -> option.place().equals(place) && option.isUsed().test(stored))
+        .filter(option -> option.entryKind().equals(entryKind) && option.isUsed().test(stored))
         .toList();
   }
 
@@ -200,10 +203,10 @@ public final class ProductOptions {
    * Returns the kind of a storage entry, or nothing if such entries have no options that the target
    * product lacks.
    */
-  public static Optional<Place> placeOf(boolean toOpenBao, MountEntry entry) {
+  public static Optional<EntryKind> entryKindOf(boolean toOpenBao, MountEntry entry) {
     return of(!toOpenBao).stream()
-        .map(Option::place)
-        .filter(place -> place.contains(entry))
+        .map(Option::entryKind)
+        .filter(entryKind -> entryKind.contains(entry))
         .findFirst();
   }
 
@@ -211,20 +214,20 @@ public final class ProductOptions {
     return openBao ? OF_OPENBAO : OF_VAULT;
   }
 
-  private static Option widens(Place place, String name) {
-    return widens(place, name, isSet(name));
+  private static Option widens(EntryKind entryKind, String name) {
+    return widens(entryKind, name, isSet(name));
   }
 
-  private static Option widens(Place place, String name, Predicate<JsonObject> isUsed) {
-    return new Option(place, name, true, isUsed);
+  private static Option widens(EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
+    return new Option(entryKind, name, true, isUsed);
   }
 
-  private static Option breaks(Place place, String name) {
-    return breaks(place, name, isSet(name));
+  private static Option breaks(EntryKind entryKind, String name) {
+    return breaks(entryKind, name, isSet(name));
   }
 
-  private static Option breaks(Place place, String name, Predicate<JsonObject> isUsed) {
-    return new Option(place, name, false, isUsed);
+  private static Option breaks(EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
+    return new Option(entryKind, name, false, isUsed);
   }
 
   /**
@@ -234,8 +237,9 @@ public final class ProductOptions {
    * @param field the option's name in storage
    * @param matters tests whether a stored entry is affected by the option at all
    */
-  private static Option off(Place place, String name, String field, Predicate<JsonObject> matters) {
-    return widens(place, name + "=false", matters.and(isSet(field).negate()));
+  private static Option widensIfFalse(
+      EntryKind entryKind, String name, String field, Predicate<JsonObject> matters) {
+    return widens(entryKind, name + "=false", matters.and(isSet(field).negate()));
   }
 
   /**
@@ -246,7 +250,7 @@ public final class ProductOptions {
    */
   private static Predicate<JsonObject> isSet(String field, String... neutral) {
     return json ->
-        Fields.isSet(json.get(field))
+        FieldRules.isSet(json.get(field))
             && Json.text(json, field).filter(List.of(neutral)::contains).isEmpty();
   }
 

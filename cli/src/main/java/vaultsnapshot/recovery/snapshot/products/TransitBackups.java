@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -32,20 +32,20 @@ public record TransitBackups(Namespace namespace, Mount engine) {
    *
    * @param openBao true if the backups are for OpenBao, false if they are for Vault
    */
-  public void readFor(boolean openBao, Content.Visitor<JsonObject> receiver)
+  public void readFor(boolean openBao, LazyContent.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
-    String folder = namespace.folderOf(engine);
-    try (EntryReader archives = namespace.open();
-        EntryReader policies = namespace.open()) {
-      while (policies.next(folder + "policy/")) {
-        String name = policies.key().substring((folder + "policy/").length());
+    String prefix = namespace.storagePrefixOf(engine);
+    try (EntryReader archives = namespace.openSnapshotReader();
+        EntryReader policies = namespace.openSnapshotReader()) {
+      while (policies.next(prefix + "policy/")) {
+        String name = policies.key().substring((prefix + "policy/").length());
         // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {
-          Content<byte[]> policy = namespace.content(policies);
+          LazyContent<byte[]> policy = namespace.content(policies);
           // The entries under policy/ and archive/ have the same order, so one forward-only reader
           // finds the archive entry of every key.
-          Optional<Content<byte[]>> archive =
-              archives.find(folder + "archive/" + name)
+          Optional<LazyContent<byte[]>> archive =
+              archives.find(prefix + "archive/" + name)
                   ? Optional.of(namespace.content(archives))
                   : Optional.empty();
           receiver.accept(
@@ -55,7 +55,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
                       name,
                       StoredJson.parse(name, policy.read()),
                       archive,
-                      namespace.isOfOpenBao(),
+                      namespace.isOpenBao(),
                       openBao));
         }
       }
@@ -69,7 +69,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   public static JsonObject backup(
       String name,
       JsonObject key,
-      Optional<Content<byte[]>> archive,
+      Optional<LazyContent<byte[]>> archive,
       boolean fromOpenBao,
       boolean forOpenBao)
       throws IOException {

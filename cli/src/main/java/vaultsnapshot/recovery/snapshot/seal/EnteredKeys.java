@@ -34,7 +34,7 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Why an input line added no key, ordered from the least to the most informative reason. */
-  public enum Problem {
+  public enum RejectionReason {
     NO_KEY,
     DUPLICATE,
     WRONG_LENGTH,
@@ -49,14 +49,15 @@ public final class EnteredKeys implements AutoCloseable {
    * Adds the keys in a line of input, and zeroes the line. Returns the reason if the line had no
    * new key, and nothing otherwise.
    */
-  public Optional<Problem> add(byte[] line) {
-    Problem problem = KeyLine.looksEncrypted(line) ? Problem.ENCRYPTED : Problem.NO_KEY;
+  public Optional<RejectionReason> add(byte[] line) {
+    RejectionReason problem =
+        KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NO_KEY;
     int before = keys.size();
     for (byte[] key : KeyLine.keysIn(line)) {
       if (thresholds.stream().noneMatch(count -> key.length == length(count))) {
-        problem = Problem.WRONG_LENGTH;
+        problem = RejectionReason.WRONG_LENGTH;
       } else if (keys.stream().anyMatch(known -> Arrays.equals(known, key))) {
-        problem = Problem.DUPLICATE;
+        problem = RejectionReason.DUPLICATE;
       } else {
         keys.add(key.clone());
       }
@@ -84,7 +85,7 @@ public final class EnteredKeys implements AutoCloseable {
 
   /** Returns whether enough keys were entered to reach at least one of the possible thresholds. */
   public boolean areEnough() {
-    return thresholds.stream().anyMatch(required -> fitting(required).size() >= required);
+    return thresholds.stream().anyMatch(required -> keysWithLengthFor(required).size() >= required);
   }
 
   /** Returns whether fewer keys were entered than the highest possible threshold. */
@@ -92,7 +93,7 @@ public final class EnteredKeys implements AutoCloseable {
     return keys.size() < thresholds.getLast();
   }
 
-  private List<byte[]> fitting(int threshold) {
+  private List<byte[]> keysWithLengthFor(int threshold) {
     return keys.stream().filter(key -> key.length == length(threshold)).toList();
   }
 
@@ -106,8 +107,8 @@ public final class EnteredKeys implements AutoCloseable {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
     for (int required : thresholds) {
       try {
-        if (fitting(required).size() >= required) {
-          return open(opener, List.of(), fitting(required), required);
+        if (keysWithLengthFor(required).size() >= required) {
+          return open(opener, List.of(), keysWithLengthFor(required), required);
         }
       } catch (WrongKeyException wrong) {
         failure = wrong;

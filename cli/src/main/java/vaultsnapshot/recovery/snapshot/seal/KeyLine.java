@@ -66,7 +66,9 @@ public final class KeyLine {
       byte[] value = decode(word);
       if (value.length == KEY_BYTES || value.length == SHARE_BYTES) {
         keys.add(value.clone());
-      } else if (isHex(word) && value.length % SHARE_BYTES == 0 && !isPgpMessage(value)) {
+      } else if (isHexOfKeyLength(word)
+          && value.length % SHARE_BYTES == 0
+          && !isPgpMessage(value)) {
         // Split the value, because 'gpg -d' prints no line break after a share, so that several
         // shares run together.
         for (int start = 0; start < value.length; start += SHARE_BYTES) {
@@ -122,7 +124,7 @@ public final class KeyLine {
 
   /** Decodes a word as hexadecimal or base64. Returns an empty array if it is neither. */
   private static byte[] decode(byte[] word) {
-    if (!isHex(word)) {
+    if (!isHexOfKeyLength(word)) {
       return word.length % 4 == 1 ? new byte[0] : Base64.getDecoder().decode(word);
     }
     byte[] value = new byte[word.length / 2];
@@ -134,7 +136,7 @@ public final class KeyLine {
     return value;
   }
 
-  private static boolean isHex(byte[] word) {
+  private static boolean isHexOfKeyLength(byte[] word) {
     return word.length >= 2 * KEY_BYTES
         && word.length % 2 == 0
         && IntStream.range(0, word.length).allMatch(i -> HexFormat.isHexDigit(word[i]));

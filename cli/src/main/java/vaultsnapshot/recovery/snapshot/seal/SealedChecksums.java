@@ -21,7 +21,7 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
 
   /** Returns whether one of these keys decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
-    return equal(keys.decryptIgnoringClaims(message));
+    return equal(keys.decryptIgnoringDeclaredSeal(message));
   }
 
   private boolean equal(Optional<byte[]> decrypted) {
@@ -31,11 +31,11 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
   /** Fails unless the seal decrypts the sealed checksums, and they match SHA256SUMS. */
   public void check(SealKeyUnwrapper sealKey) throws IOException {
     if (!equal(message.open(sealKey))) {
-      throw changed();
+      throw tamperedError();
     }
   }
 
-  public static DamagedArchiveException changed() {
+  public static DamagedArchiveException tamperedError() {
     return DamagedArchiveException.unusable("the archive was changed after the cluster wrote it");
   }
 

@@ -51,7 +51,7 @@ public record SealedMessage(byte[] bytes) {
   }
 
   /** Returns whether only a service outside the cluster can decrypt the message. */
-  public boolean needsService() {
+  public boolean needsExternalKey() {
     return hasWrappedKey() || isTransit();
   }
 

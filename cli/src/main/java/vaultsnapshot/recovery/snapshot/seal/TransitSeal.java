@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -126,7 +126,8 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     try (VaultClient server = new VaultClient(settings.server(), Instant.now().plus(TIMEOUT))) {
       return server.send(request);
     } catch (VaultException unreachable) {
-      throw new UnavailableKeyException(withOwnNames(unreachable.getMessage()) + ".", unreachable);
+      throw new UnavailableKeyException(
+          withTransitVariableNames(unreachable.getMessage()) + ".", unreachable);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ClosedByInterruptException();
@@ -137,10 +138,10 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     return response
         .json()
         .flatMap(json -> Json.object(json, "data"))
-        .flatMap(data -> Json.line(data, name))
+        .flatMap(data -> Json.printableText(data, name))
         .filter(text -> text.matches("(vault:v\\d+:)?[A-Za-z0-9+/]+={0,2}"))
         .orElseThrow(
-            () -> new UnavailableKeyException(response.failure(advice(response)).getMessage()));
+            () -> new UnavailableKeyException(response.toException(advice(response)).getMessage()));
   }
 
   private static String advice(VaultResponse response) {
@@ -164,7 +165,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
         own.put("VAULT_" + name.substring(PREFIX.length()), value);
       }
     });
-    Environment environment = new Environment(own, new Problems());
+    Environment environment = new Environment(own, new InputProblems());
     environment.required("VAULT_ADDR", "the address of the server with the transit key");
     String token =
         environment.required("VAULT_TOKEN", "a token with permission to use the transit key");
@@ -188,7 +189,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     } catch (InvalidInputException invalid) {
       throw new UnavailableKeyException(
           "To decrypt, the CLI needs access to the Vault server that provides transit auto-unseal. "
-              + withOwnNames(String.join(". ", invalid.problems()))
+              + withTransitVariableNames(String.join(". ", invalid.problems()))
               + ".",
           invalid);
     }
@@ -200,7 +201,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     return "transit seal";
   }
 
-  private static String withOwnNames(String message) {
+  private static String withTransitVariableNames(String message) {
     return message.replaceAll("\\bVAULT_", PREFIX);
   }
 }

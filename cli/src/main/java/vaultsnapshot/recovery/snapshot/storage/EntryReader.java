@@ -41,7 +41,7 @@ public final class EntryReader implements Closeable {
 
   /** Creates a reader. Closing it closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
-    this(ArchiveReader.owning(in));
+    this(ArchiveReader.openUnverified(in));
   }
 
   /** Creates a reader. Closing it closes {@code archive}. */
@@ -89,8 +89,8 @@ public final class EntryReader implements Closeable {
    * Skips ahead over the entries under a storage prefix, which must end with a slash. This is only
    * an optimization: some of them may still be returned.
    */
-  public void skipMostOf(String folder) {
-    byte[] end = folder.getBytes(StandardCharsets.UTF_8);
+  public void trySkipPrefix(String prefix) {
+    byte[] end = prefix.getBytes(StandardCharsets.UTF_8);
     end[end.length - 1]++;
     archive.skipTowards(end);
   }
@@ -120,7 +120,7 @@ public final class EntryReader implements Closeable {
   }
 
   /** Returns the current entry as a serialized protobuf message, with its key and its value. */
-  public byte[] entry() {
+  public byte[] serializedEntry() {
     return bytes;
   }
 

@@ -54,7 +54,7 @@ public final class Keyring implements AutoCloseable {
       try {
         return Base64.getDecoder().decode(value);
       } catch (IllegalArgumentException notBase64) {
-        throw StoredJson.unknownForm(entryKey);
+        throw StoredJson.unknownFormatError(entryKey);
       }
     }
   }
@@ -66,7 +66,7 @@ public final class Keyring implements AutoCloseable {
     }
     Arrays.fill(json, (byte) 0);
     if (keys.isEmpty()) {
-      throw StoredJson.unknownForm(ENTRY);
+      throw StoredJson.unknownFormatError(ENTRY);
     }
   }
 
@@ -79,7 +79,7 @@ public final class Keyring implements AutoCloseable {
    * Parses a decrypted storage entry that holds a single encryption key, such as {@code
    * core/master}, and returns that key. Zeroes {@code content}.
    */
-  public static byte[] keyIn(String entryKey, byte[] content) throws IOException {
+  public static byte[] parseKeyAndErase(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).bytes(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
@@ -187,11 +187,11 @@ public final class Keyring implements AutoCloseable {
   public byte[] reencrypt(EntryReader reader, Keyring former) {
     Optional<byte[]> content = former.tryDecrypt(reader);
     if (content.isEmpty()) {
-      return reader.entry();
+      return reader.serializedEntry();
     }
     byte[] value = encrypt(reader.keyBytes(), content.get());
     AesGcm.erase(content.get(), content.get().length);
-    byte[] entry = reader.entry().clone();
+    byte[] entry = reader.serializedEntry().clone();
     System.arraycopy(value, 0, entry, reader.valueView().position(), value.length);
     return entry;
   }

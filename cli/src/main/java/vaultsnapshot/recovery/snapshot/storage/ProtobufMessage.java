@@ -35,7 +35,7 @@ public final class ProtobufMessage {
    * One parsed field: a varint value, or the offsets of a length-delimited value, whose bytes are
    * copied only on demand.
    */
-  private record Field(int tag, long number, int tagStart, int start, int end) {}
+  private record Field(int tag, long varint, int tagStart, int start, int end) {}
 
   private ProtobufMessage(byte[] bytes, int start, int end) {
     this.bytes = bytes;
@@ -66,18 +66,18 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Parses a stored message, and converts it to a value with the function {@code form}.
+   * Parses a stored message, and converts it to a value with the function {@code converter}.
    *
    * @param name the entry's storage key or the item's path, for the error message
-   * @throws ExplainedException if the message, or a nested message that {@code form} reads, is
+   * @throws ExplainedException if the message, or a nested message that {@code converter} reads, is
    *     malformed
    */
-  public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> form)
+  public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> converter)
       throws ExplainedException {
     try {
-      return form.apply(parse(bytes));
+      return converter.apply(parse(bytes));
     } catch (BufferUnderflowException | DateTimeException | ArithmeticException otherFormat) {
-      throw StoredJson.unknownForm(name);
+      throw StoredJson.unknownFormatError(name);
     }
   }
 
@@ -102,7 +102,7 @@ public final class ProtobufMessage {
   }
 
   public long number(int field) {
-    return last(field << 3).number();
+    return last(field << 3).varint();
   }
 
   public byte[] bytes(int field) {

@@ -35,7 +35,7 @@ public final class StoredJson {
           new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
         json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
       } catch (IOException notGzip) {
-        throw unknownForm(name);
+        throw unknownFormatError(name);
       }
       if (json.length > EntryLimit.MAX_BYTES) {
         throw new ExplainedException(
@@ -43,7 +43,7 @@ public final class StoredJson {
                 .formatted(name, EntryLimit.MAX_BYTES >> 20));
       }
     }
-    return Json.object(new String(json, StandardCharsets.UTF_8))
+    return Json.parseObject(new String(json, StandardCharsets.UTF_8))
         .orElseThrow(() ->
             new ExplainedException(
                 "The snapshot's storage entry '%s' can't be read. Its value isn't a JSON object, or is nested more than %,d levels deep. Try another snapshot."
@@ -74,7 +74,7 @@ public final class StoredJson {
         | IllegalArgumentException
         | UnsupportedOperationException
         | DateTimeException quotesSecrets) {
-      throw unknownForm(name);
+      throw unknownFormatError(name);
     }
   }
 
@@ -82,9 +82,9 @@ public final class StoredJson {
    * Returns the error for an entry that can't be parsed. The message never includes the entry's
    * content.
    */
-  public static ExplainedException unknownForm(String name) {
+  public static ExplainedException unknownFormatError(String name) {
     return new ExplainedException(
         "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."
-            .formatted(Printable.line(name)));
+            .formatted(Printable.escapeLine(name)));
   }
 }

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.snapshot.unpacked;
 
 import java.util.Arrays;
-import vaultsnapshot.core.archive.EntryStart;
+import vaultsnapshot.core.archive.EntryHead;
 
 /**
  * Checks that storage keys ascend strictly, as unsigned bytes. Readers stop at the first key beyond
@@ -18,7 +18,7 @@ public final class EntryOrderCheck {
     previous = key;
   }
 
-  void add(EntryStart entry, long entryBytes) {
+  void add(EntryHead entry, long entryBytes) {
     // With a second key field, the entry would have one key here, and another for a server.
     isAscending &= entry.hasOnlyKeyAndValue(entryBytes);
     add(entry.key());

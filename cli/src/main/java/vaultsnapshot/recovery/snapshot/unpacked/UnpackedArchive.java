@@ -15,8 +15,8 @@ import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.EntryHead;
 import vaultsnapshot.core.archive.EntryLimit;
-import vaultsnapshot.core.archive.EntryStart;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.StagedFile;
 
@@ -41,7 +41,7 @@ public final class UnpackedArchive {
   /** Room for the tags and lengths of an entry's two Protobuf fields. */
   private static final int MAX_HEADERS_BYTES = 32;
 
-  private final StagedFile state;
+  private final StagedFile stateFile;
   private final EntryOrderCheck order = new EntryOrderCheck();
   private final NavigableMap<byte[], Long> index = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Long> stripeStarts = new ArrayList<>(List.of(0L));
@@ -57,19 +57,19 @@ public final class UnpackedArchive {
   /**
    * Reads, verifies and unpacks an archive. Doesn't close the stream.
    *
-   * @param state an empty file that receives {@code state.bin}. The caller closes it after the last
-   *     pass
+   * @param stateFile an empty file that receives {@code state.bin}. The caller closes it after the
+   *     last pass
    * @throws DamagedArchiveException if the archive is damaged
    */
-  public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
-    this.state = state;
-    try (ArchiveReader reader = ArchiveReader.hashing(archive)) {
+  public UnpackedArchive(InputStream archive, StagedFile stateFile) throws IOException {
+    this.stateFile = stateFile;
+    try (ArchiveReader reader = ArchiveReader.openForUnpacking(archive)) {
       sizeBytes = reader.meta().stateSizeBytes();
       raftIndex = reader.meta().index();
-      state.requireSpace(sizeBytes);
+      stateFile.requireSpace(sizeBytes);
       unknownContent =
           ArchiveVerifier.unpack(
-              reader, state, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::addToIndex);
+              reader, stateFile, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::addToIndex);
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();
@@ -77,8 +77,8 @@ public final class UnpackedArchive {
     }
   }
 
-  private void addToIndex(EntryStart entry, long offset, long entryBytes) throws IOException {
-    EntryLimit.require(entryBytes);
+  private void addToIndex(EntryHead entry, long offset, long entryBytes) throws IOException {
+    EntryLimit.requireWithinLimit(entryBytes);
     order.add(entry, entryBytes);
     if (offset >= nextIndexed) {
       index.putIfAbsent(entry.key(), offset);
@@ -119,7 +119,7 @@ public final class UnpackedArchive {
   public final class Pass implements ArchiveContent {
     private final LongConsumer onPosition;
     private final Runnable onClose;
-    private final EntryCursor cursor = new EntryCursor(state, sizeBytes);
+    private final EntryCursor cursor = new EntryCursor(stateFile, sizeBytes);
     private long nextReport;
     private int stripe;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
@@ -35,7 +35,8 @@ final class SpareKeyUnsealer implements AutoCloseable {
    *
    * @param failure the error message that says why KMS didn't decrypt the snapshot
    */
-  Optional<OpenSnapshot> insteadOf(SealKeyUnwrapper kms, SealedSnapshot snapshot, String failure)
+  Optional<OpenSnapshot> unsealUnlessKmsWorks(
+      SealKeyUnwrapper kms, SealedSnapshot snapshot, String failure)
       throws IOException, InterruptedException {
     SpareKeys spares = find(snapshot, failure);
     if (spares.kmsWorks(kms)) {
@@ -77,7 +78,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
       List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
           "%s\nYour spare keys can't decrypt this snapshot either. They work only for snapshots sealed with the KMS key %s, and this one has a different KMS key. It may come from another cluster, predate a key change, or be forged. Use another snapshot."
-              .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
+              .formatted(failure, InputProblems.joinFirstTen(kmsKeys, ", ")));
     }
     return fitting;
   }
@@ -95,7 +96,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     }
     dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
     if (!spares.hasRecoveryKeysOfSnapshot()) {
-      dialog.show(new UnsealNotice.RecoveryKeysReplaced(spares.times()));
+      dialog.show(new UnsealNotice.RecoveryKeysReplaced(spares.describeCreationTimes()));
     }
     return dialog.ask(
         KeyRequest.recoveryKeys(KeyRequest.Owner.SNAPSHOT, spares.thresholds()),

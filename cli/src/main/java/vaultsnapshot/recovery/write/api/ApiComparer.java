@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
  *
  * @param live the running cluster's mount that contains the items
  */
-public record ApiComparer(LiveMount live, Products products) {
+public record ApiComparer(LiveMount live, SourceAndTargetProducts products) {
   private static final Map<String, Pattern> RECORDS =
       Map.of(
           "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
@@ -33,9 +33,9 @@ public record ApiComparer(LiveMount live, Products products) {
   /**
    * Returns whether {@link #compare} supports an item, given its mount and its main storage record.
    */
-  public static boolean hasFormFor(Mount mount, RecordName record) {
+  public static boolean supports(Mount mount, ParsedStorageKey record) {
     Pattern names = RECORDS.get(ItemTable.kindOf(mount));
-    return names != null && names.matcher(record.name()).matches();
+    return names != null && names.matcher(record.relativeKey()).matches();
   }
 
   /**
@@ -44,22 +44,24 @@ public record ApiComparer(LiveMount live, Products products) {
    * @param item the stored item, or empty for settings that have no storage record and so have
    *     their default values
    */
-  public LiveComparison compare(RecordName record, Optional<StoredItem> item)
+  public LiveComparison compare(ParsedStorageKey record, Optional<StoredItem> item)
       throws IOException, InterruptedException {
     String name = record.itemName();
-    JsonObject stored = item.isPresent() ? item.get().json() : record.type().fields().defaults();
+    JsonObject stored =
+        item.isPresent() ? item.get().json() : record.type().fieldRules().defaults();
     if (record.isTransitKey()) {
       return TransitComparer.compare(live, name, backupOf(item.orElseThrow()));
     }
-    return live.kind().equals("pki")
+    return live.typeAndVersion().equals("pki")
         ? PkiComparer.compare(live, name, stored)
         : SystemComparer.compare(live, products, name, stored);
   }
 
   private JsonObject backupOf(StoredItem key) throws IOException {
     String archive =
-        key.source().folder() + key.source().name().replaceFirst("^policy/", "archive/");
-    Optional<Content<byte[]>> versions =
+        key.parsedKey().mountStoragePrefix()
+            + key.parsedKey().relativeKey().replaceFirst("^policy/", "archive/");
+    Optional<LazyContent<byte[]>> versions =
         Optional.ofNullable(key.records().get(archive)).map(content -> () -> content);
     return TransitBackups.backup(
         key.path(), key.json(), versions, products.fromOpenBao(), products.toOpenBao());
@@ -75,12 +77,12 @@ public record ApiComparer(LiveMount live, Products products) {
       throws IOException, InterruptedException {
     if (type.form() == RecordType.Form.TUNING) {
       return MountSettings.compare(
-          new Mount(mount.entry().table(), type.fields().unflatten(fields)), live);
+          new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), live);
     }
     String name = type.form() == RecordType.Form.AUTOPILOT ? Autopilot.NAME : "config";
-    JsonObject all = type.fields().defaults();
+    JsonObject all = type.fieldRules().defaults();
     all.asMap().putAll(fields.asMap());
-    return new JsonItem(all, Fields.ofApi().withDefaults(type.fields().defaults()))
+    return new JsonItem(all, FieldRules.ofApi().withDefaults(type.fieldRules().defaults()))
         .asSettings(name, live)
         .comparer()
         .compare(name);

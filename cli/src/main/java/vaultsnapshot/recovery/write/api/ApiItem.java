@@ -5,7 +5,7 @@ import java.util.List;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 
 /**
  * A secret, key, CA, policy or setting from a snapshot that can be recovered through the API. No
@@ -13,19 +13,22 @@ import vaultsnapshot.recovery.snapshot.Content;
  * lost in the item's {@link Difference}.
  *
  * @param name the item's path, relative to its mount
- * @param inNewEngine supplies the difference to report if the item's mount doesn't exist yet, so
- *     that there is nothing to compare with
- * @param suffix text that is appended to the path in the plan, to tell apart two items with the
- *     same path. Usually empty
+ * @param differenceInNewEngine supplies the difference to report if the item's mount doesn't exist
+ *     yet, so that there is nothing to compare with
+ * @param sharedPathSuffix text that is appended to the path in the plan, to tell apart two items
+ *     with the same path. Usually empty
  */
 public record ApiItem(
-    String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
+    String name,
+    Comparer comparer,
+    LazyContent<Difference> differenceInNewEngine,
+    String sharedPathSuffix) {
   public ApiItem(String name, Comparer comparer) {
     this(name, comparer, () -> Difference.MISSING);
   }
 
-  public ApiItem(String name, Comparer comparer, Content<Difference> inNewEngine) {
-    this(name, comparer, inNewEngine, "");
+  public ApiItem(String name, Comparer comparer, LazyContent<Difference> differenceInNewEngine) {
+    this(name, comparer, differenceInNewEngine, "");
   }
 
   @FunctionalInterface
@@ -45,14 +48,14 @@ public record ApiItem(
    * @param fields supplies the notes about those fields, which must be derived from the snapshot
    *     alone
    */
-  public ApiItem losing(Content<List<Note>> fields) {
+  public ApiItem withOmissions(LazyContent<List<Note>> fields) {
     return new ApiItem(
         name,
         target -> {
           LiveComparison live = comparer.compare(target);
-          return live.with(live.difference().losing(fields.read()));
+          return live.with(live.difference().withOmissions(fields.read()));
         },
-        () -> inNewEngine.read().losing(fields.read()),
-        suffix);
+        () -> differenceInNewEngine.read().withOmissions(fields.read()),
+        sharedPathSuffix);
   }
 }

@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.compare.Ids;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.tasks.Receiver;
 
 /**
@@ -26,26 +26,26 @@ import vaultsnapshot.recovery.tasks.Receiver;
  */
 public final class JsonItem {
   private final JsonObject wanted;
-  private final Fields fields;
+  private final FieldRules rules;
   private final Set<String> omitted = new HashSet<>();
 
   /**
    * Creates an item with the state to recover.
    *
    * @param wanted the item from the snapshot, converted to the API's format
-   * @param fields the rules for comparing fields. They must ignore the fields that the server
+   * @param rules the rules for comparing fields. They must ignore the fields that the server
    *     computes
    */
-  public JsonItem(JsonObject wanted, Fields fields) {
+  public JsonItem(JsonObject wanted, FieldRules rules) {
     this.wanted = wanted;
-    this.fields = fields;
+    this.rules = rules;
   }
 
   /**
    * Declares the fields that the API omits from responses while they are unset. If any other field
    * is missing from a response, the server is assumed not to support it.
    */
-  public JsonItem omitting(Collection<String> names) {
+  public JsonItem withFieldsAbsentWhenUnset(Collection<String> names) {
     omitted.addAll(names);
     return this;
   }
@@ -59,11 +59,15 @@ public final class JsonItem {
         name,
         target -> {
           JsonObject live = engine.read(target).orElse(Json.of());
-          boolean isUntouched = !engine.exists() && fields.differing(live, Json.of()).isEmpty();
+          boolean isUntouched =
+              !engine.exists() && rules.differingFields(live, Json.of()).isEmpty();
           State whenDifferent = isUntouched ? State.MISSING : State.LOSES_VALUE;
           return compare(Optional.of(live), whenDifferent, body -> engine.write(target, body));
         },
-        () -> fields.differing(wanted, Json.of()).isEmpty() ? Difference.SAME : Difference.MISSING);
+        () ->
+            rules.differingFields(wanted, Json.of()).isEmpty()
+                ? Difference.SAME
+                : Difference.MISSING);
   }
 
   /**
@@ -76,24 +80,25 @@ public final class JsonItem {
       Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
     if (live.isEmpty()) {
       return new LiveComparison(
-          Difference.MISSING.changing(State.MISSING, FieldDiffs.ofCreated(fields, wanted)),
-          ReferenceChange.between(Set.of(), Ids.in(wanted)),
+          Difference.MISSING.withFields(State.MISSING, FieldDiffs.ofCreated(rules, wanted)),
+          ReferenceChange.between(Set.of(), Ids.referencedBy(wanted)),
           () -> write.accept(wanted.deepCopy()));
     }
     return new LiveComparison(
         differenceTo(live.get(), whenDifferent),
-        ReferenceChange.between(Ids.in(live.get()), Ids.in(wanted)),
+        ReferenceChange.between(Ids.referencedBy(live.get()), Ids.referencedBy(wanted)),
         () -> write.accept(withResets(live.get())));
   }
 
   public Difference differenceTo(JsonObject live, State whenDifferent) {
-    JsonObject known = knownTo(live);
+    JsonObject known = wantedFieldsSupportedBy(live);
 
     List<JsonElement> replaced =
-        fields.differing(live, known).stream().map(name -> fields.valueOf(live, name)).toList();
-    return Difference.ofFields(whenDifferent, FieldDiffs.between(fields, live, known))
-        .seeing(replaced)
-        .losing(Omission.UNSUPPORTED_FIELDS.ifAny(fields.differing(wanted, known)));
+        rules.differingFields(live, known).stream().map(name -> rules.valueOf(live, name)).toList();
+    return Difference.ofFields(whenDifferent, FieldDiffs.between(rules, live, known))
+        .withLiveValuesHashed(replaced)
+        .withOmissions(
+            IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(rules.differingFields(wanted, known)));
   }
 
   /**
@@ -102,9 +107,9 @@ public final class JsonItem {
    */
   public JsonObject changesTo(JsonObject live) {
     JsonObject body = new JsonObject();
-    for (String name : fields.differing(live, knownTo(live))) {
-      JsonElement value = fields.valueOf(wanted, name);
-      body.add(name, value.isJsonNull() ? emptyLike(fields.valueOf(live, name)) : value);
+    for (String name : rules.differingFields(live, wantedFieldsSupportedBy(live))) {
+      JsonElement value = rules.valueOf(wanted, name);
+      body.add(name, value.isJsonNull() ? emptyLike(rules.valueOf(live, name)) : value);
     }
     return body;
   }
@@ -118,7 +123,7 @@ public final class JsonItem {
   /**
    * Returns the wanted fields, without those that this server version or product doesn't support.
    */
-  private JsonObject knownTo(JsonObject live) {
+  private JsonObject wantedFieldsSupportedBy(JsonObject live) {
     JsonObject known = wanted.deepCopy();
     known.keySet().removeIf(name -> !live.has(name) && !omitted.contains(name));
     return known;

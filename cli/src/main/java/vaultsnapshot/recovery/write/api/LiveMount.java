@@ -18,11 +18,11 @@ import vaultsnapshot.vault.DataApi;
  *
  * @param api the API client for the mount's namespace
  * @param path the mount's path within its namespace, with a trailing slash
- * @param description the mount's type, UUID and configuration, from an API response or from a
+ * @param tableEntry the mount's type, UUID and configuration, from an API response or from a
  *     snapshot's mount table
  * @param exists whether the mount exists, or false if the run must enable it first
  */
-public record LiveMount(DataApi api, String path, JsonObject description, boolean exists) {
+public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean exists) {
   /**
    * Finds the mount that contains {@code path}. Returns empty if there is no such mount or if the
    * token may not use it, because Vault's response is the same in both cases.
@@ -50,7 +50,8 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
    */
   public static LiveMount of(DataApi api, NamespacedMount mount) {
     Mount entry = mount.entry();
-    return new LiveMount(api.in(mount.namespace()), entry.path(), entry.description(), true);
+    return new LiveMount(
+        api.inNamespace(mount.namespace()), entry.path(), entry.tableEntry(), true);
   }
 
   /** Returns the mount's path, including its namespace. */
@@ -59,16 +60,16 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
   }
 
   /** Returns the mount's type, such as {@code KV v2} or {@code pki}. */
-  public String kind() {
-    return Mount.kindOf(description);
+  public String typeAndVersion() {
+    return Mount.typeAndVersionOf(tableEntry);
   }
 
   public String uuid() {
-    return Json.text(description, "uuid").orElse("");
+    return Json.text(tableEntry, "uuid").orElse("");
   }
 
   public boolean isVersioned() {
-    return kind().equals(Mount.KV_V2);
+    return typeAndVersion().equals(Mount.KV_V2);
   }
 
   public Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
@@ -110,7 +111,8 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
    * same type, except that KV v2 also accepts data from KV v1.
    */
   public boolean accepts(Mount other) {
-    return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
+    return typeAndVersion().equals(other.typeAndVersion())
+        || (isVersioned() && other.typeAndVersion().equals(Mount.KV_V1));
   }
 
   /**
@@ -119,20 +121,20 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
    */
   private boolean isUnchanged() throws IOException, InterruptedException {
     return find(api, path)
-        .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))
+        .filter(now -> now.uuid().equals(uuid()) && now.typeAndVersion().equals(typeAndVersion()))
         .isPresent();
   }
 
   public void requireUnchanged() throws IOException, InterruptedException {
     if (!isUnchanged()) {
-      throw changedSincePlan();
+      throw changedSincePlanError();
     }
   }
 
-  public ExplainedException changedSincePlan() {
+  public ExplainedException changedSincePlanError() {
     return new ExplainedException(
         "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that your token's policy covers %1$s*, then create a new plan."
-            .formatted(Printable.line(fullPath())));
+            .formatted(Printable.escapeLine(fullPath())));
   }
 
   /**

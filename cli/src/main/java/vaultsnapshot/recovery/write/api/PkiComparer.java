@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
 /**
@@ -36,7 +36,7 @@ public final class PkiComparer {
    * Matches the stored role fields that aren't sent to the API: the legacy TTL fields, and {@code
    * no_store_metadata}, whose default only Vault Enterprise can change.
    */
-  private static final String NOT_SHOWN = "(max_)?ttl|no_store_metadata";
+  private static final String UNSENT_FIELDS_PATTERN = "(max_)?ttl|no_store_metadata";
 
   /**
    * The values to assume for fields that a role lacks because an older server version or a
@@ -93,8 +93,8 @@ public final class PkiComparer {
 
   public static ApiItem settingsItem(LiveMount live, String name, JsonObject wanted) {
     JsonObject defaults =
-        ItemTable.find("pki", Objects.requireNonNull(SETTINGS.get(name))).fields().defaults();
-    return new JsonItem(wanted, Fields.ofApi().withDefaults(defaults)).asSettings(name, live);
+        ItemTable.find("pki", Objects.requireNonNull(SETTINGS.get(name))).fieldRules().defaults();
+    return new JsonItem(wanted, FieldRules.ofApi().withDefaults(defaults)).asSettings(name, live);
   }
 
   /**
@@ -104,10 +104,10 @@ public final class PkiComparer {
   public static Difference differenceOfRole(JsonObject current, JsonObject role) {
     // If the wanted signature_bits is 0, which lets Vault choose, treat a live value of 256 as
     // equal. Vault shows 0 as 256 while the role has no CA.
-    if (!Fields.isSet(role.get("signature_bits"))) {
+    if (!FieldRules.isSet(role.get("signature_bits"))) {
       current.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }
-    return new JsonItem(role, Fields.ofApi().withDefaults(DEFAULTS))
+    return new JsonItem(role, FieldRules.ofApi().withDefaults(DEFAULTS))
         .differenceTo(current, State.DIFFERENT);
   }
 
@@ -119,12 +119,13 @@ public final class PkiComparer {
     JsonObject role = new JsonObject();
     for (String name : stored.keySet()) {
       if (name.endsWith("_duration")) {
-        role.add(name.replaceFirst("(ttl)_duration$", "$1"), Mount.seconds(stored.get(name)));
+        role.add(
+            name.replaceFirst("(ttl)_duration$", "$1"), Mount.nanosToSeconds(stored.get(name)));
       } else if (name.equals(NETWORKS)) {
         JsonArray networks = new JsonArray();
         Json.objects(stored, name).forEach(network -> networks.add(cidr(network)));
         role.add(name, networks);
-      } else if (!name.matches(NOT_SHOWN)) {
+      } else if (!name.matches(UNSENT_FIELDS_PATTERN)) {
         role.add(NAMES.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
       }
     }

@@ -18,12 +18,12 @@ import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.PolicyName;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
@@ -31,8 +31,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.tasks.Receiver;
 
 /** Compares and writes ACL policies. */
-public record Policies(LiveMount system, Products products) {
-  public static final String FOLDER = "policies/acl/";
+public record Policies(LiveMount system, SourceAndTargetProducts products) {
+  public static final String API_PREFIX = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
   /**
@@ -76,7 +76,7 @@ public record Policies(LiveMount system, Products products) {
    * Returns the policy names that are in {@code names} but not in {@code others}, in lower case.
    * Vault ignores the case of policy names.
    */
-  public static Set<String> onlyIn(List<String> names, List<String> others) {
+  public static Set<String> normalizedDifference(List<String> names, List<String> others) {
     Set<String> rest = new HashSet<>();
     names.forEach(name -> rest.add(new PolicyName(name).text()));
     others.forEach(name -> rest.remove(new PolicyName(name).text()));
@@ -88,32 +88,33 @@ public record Policies(LiveMount system, Products products) {
    * write.
    */
   public static List<WriteStep> steps(
-      String namespace, PlannedChange change, Probe probe, OwnAccess own) {
+      String namespace, PlannedChange change, Probe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
     return List.of(
         WriteStep.check(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICIES, namespace, List.of(change), probe)
-            .granting(AccessGain.NONE.widening(Set.of(name)))
-            .lockingOutIf(
-                own.namespace().equals(namespace) && own.policies().contains(name),
-                AccessGain.attaching(Set.of(name))));
+            .withGrants(AccessGain.NONE.withWidened(Set.of(name)))
+            .withLockoutRiskIf(
+                operator.namespace().equals(namespace) && operator.policies().contains(name),
+                AccessGain.ofAttached(Set.of(name))));
   }
 
   /**
    * Converts stored ACL policies, keyed by name, into items and passes each to {@code receiver}.
    * Skips the policies that the server manages itself.
    */
-  public void read(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
+  public void forEachItem(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!Upgrades.isOwnPolicy(policy.getKey(), products.fromOpenBao())) {
-        String name = FOLDER + policy.getKey();
+      if (!Upgrades.isServerManagedPolicy(policy.getKey(), products.fromOpenBao())) {
+        String name = API_PREFIX + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(
             new ApiItem(name, target -> compareStored(target, stored))
-                .losing(
-                    () -> Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, stored)))
-                .losing(() -> products.lostOptions(ProductOptions.POLICY, stored)));
+                .withOmissions(() ->
+                    IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(
+                        StoredFields.otherThan(KNOWN, stored)))
+                .withOmissions(() -> products.lostOptions(ProductOptions.POLICY, stored)));
       }
     }
   }
@@ -179,14 +180,15 @@ public record Policies(LiveMount system, Products products) {
     // Always send the complete policy, not just the changed fields, because a write replaces all
     // fields.
     LiveComparison comparison =
-        new JsonItem(wanted, Fields.ofApi().withDocument("policy").ignores("name version modified"))
+        new JsonItem(
+                wanted, FieldRules.ofApi().withDocument("policy").ignore("name version modified"))
             .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
     Optional<String> end = Json.text(wanted, EXPIRATION);
     return live.isEmpty() && end.isPresent()
         ? comparison.with(
             comparison
                 .difference()
-                .plus(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(end.get()))))
+                .withRemarks(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(end.get()))))
         : comparison;
   }
 }

@@ -11,8 +11,8 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  */
 public final class SecretEdit {
 
-  private final SecretInCluster target;
+  private final LiveSecretReader target;
   private final LiveSecret secret;
   private final List<String> fields;
 
@@ -33,7 +33,7 @@ public final class SecretEdit {
    *
    * @param fields the top-level fields to replace, or an empty list to replace the whole value
    */
-  public SecretEdit(SecretInCluster target, JsonObject engineConfig, List<String> fields)
+  public SecretEdit(LiveSecretReader target, JsonObject engineConfig, List<String> fields)
       throws IOException, InterruptedException {
     this.target = target;
     this.secret = new LiveSecret(target.engine(), target.name(), engineConfig);
@@ -45,7 +45,7 @@ public final class SecretEdit {
    */
   public static List<String> roundedIn(JsonObject value) {
     return value.keySet().stream()
-        .filter(name -> HeldVersion.mayBeRounded(value.get(name)))
+        .filter(name -> RetainedVersion.mayBeRounded(value.get(name)))
         .sorted()
         .toList();
   }
@@ -58,7 +58,8 @@ public final class SecretEdit {
    */
   public LiveComparison fromSnapshot(KvSecret source, boolean isSameMount)
       throws IOException, InterruptedException {
-    List<Note> notes = new ArrayList<>(laterWrites(secret.writesSince(source, isSameMount)));
+    List<Note> notes =
+        new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWritesWarning(source, isSameMount)));
     secret
         .versionOf(source)
         .filter(secret::isDestroyed)
@@ -77,16 +78,16 @@ public final class SecretEdit {
     notes.add(
         SideEffect.FROM_LIVE_VERSION.note(
             version.number(), version.writtenAt().truncatedTo(ChronoUnit.SECONDS)));
-    notes.addAll(laterWrites(versions.writesAfter(version.number())));
+    notes.addAll(adaptWarningsToFieldEdit(versions.laterWritesWarning(version.number())));
     LiveComparison comparison = compare(value, List.of(), notes);
     // A version that someone has deleted since the plan must not come back.
     boolean isHeld =
         versions.contains(version.number(), version.writtenAt())
             && versions.isReadable(version.number());
-    return comparison.with(comparison.difference().seeing(Boolean.toString(isHeld)));
+    return comparison.with(comparison.difference().withLiveValuesHashed(Boolean.toString(isHeld)));
   }
 
-  private List<Note> laterWrites(List<Note> reverted) {
+  private List<Note> adaptWarningsToFieldEdit(List<Note> reverted) {
     return fields.isEmpty()
         ? reverted
         : reverted.stream()
@@ -95,14 +96,14 @@ public final class SecretEdit {
   }
 
   private LiveComparison compare(
-      JsonObject source, List<String> exactFields, List<Note> aboutSource)
+      JsonObject source, List<String> unroundedFields, List<Note> aboutSource)
       throws IOException, InterruptedException {
     boolean isVersioned = target.engine().isVersioned();
     // Read the version that check-and-set will name, even if another has followed it.
     Optional<JsonObject> current =
         isVersioned ? target.read(secret.versions().current()) : target.readCurrent();
     if (current.isEmpty() && !fields.isEmpty()) {
-      return LiveComparison.of(Difference.because(Problem.NO_CURRENT_VALUE.note()));
+      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
     }
     JsonObject wanted = fields.isEmpty() ? source : current.orElseThrow().deepCopy();
     fields.forEach(field -> wanted.add(field, source.get(field)));
@@ -110,22 +111,22 @@ public final class SecretEdit {
     if (current.isPresent() && edits.isEmpty()) {
       return LiveComparison.of(Difference.SAME);
     }
-    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.ifAny(fields));
+    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteIfAny(fields));
     notes.addAll(aboutSource);
     notes.addAll(
-        SideEffect.MAY_ROUND_NUMBERS.ifAny(
+        SideEffect.MAY_ROUND_NUMBERS.noteIfAny(
             roundedIn(wanted).stream()
-                .filter(name -> isVersioned && !exactFields.contains(name))
+                .filter(name -> isVersioned && !unroundedFields.contains(name))
                 .toList()));
     Difference difference =
         isVersioned
             ? newVersion(current.isPresent(), notes)
             : Difference.of(State.LOSES_VALUE, notes)
-                .plus(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
-                .seeing(current);
+                .withRemarks(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
+                .withLiveValuesHashed(current);
     KvSecret written = new KvSecret(target.name(), wanted, Optional.empty(), Json.of(), false);
     return new LiveComparison(
-        difference.changing(difference.state(), edits),
+        difference.withFields(difference.state(), edits),
         () -> secret.write(Json.of(), Optional.of(written)));
   }
 
@@ -133,26 +134,26 @@ public final class SecretEdit {
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
     if (versions.current() == 0) {
-      return Difference.because(Problem.NO_CURRENT_VALUE.note());
+      return Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note());
     }
-    SecretLimits limits = secret.currentLimits();
+    KvVersionLimits limits = secret.currentLimits();
     boolean losesValue = hasValue && limits.losesCurrentVersion();
     List<Note> notes = new ArrayList<>(first);
-    limits.deletion().ifPresent(notes::add);
+    limits.expiryNote().ifPresent(notes::add);
     if (!losesValue || versions.count() > 1) {
       notes.addAll(versions.evictionBy(limits));
     }
     State state = State.MISSING;
     if (hasValue) {
       state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
-      notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : secret.keptVersion(limits));
+      notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : secret.keptVersionNote(limits));
     }
     // Hash no value, because a plan that is saved without keys would let its reader guess it. A
     // version's value never changes.
     return Difference.of(state, notes)
-        .keepingHistory(secret.keepsCurrentVersion(limits))
-        .superseding(secret.formerVersion(limits))
-        .seeing(
+        .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
+        .withFormerVersion(secret.formerVersion(limits))
+        .withLiveValuesHashed(
             List.of(
                 target.engine().uuid(),
                 versions.current(),

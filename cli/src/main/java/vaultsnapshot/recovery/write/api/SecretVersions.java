@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
@@ -24,7 +24,7 @@ final class SecretVersions {
   /** The maximum error in a snapshot's time, which is rounded to whole seconds. */
   private static final Duration ROUNDING = Duration.ofMillis(500);
 
-  private static final int MAX_TIMES = 3;
+  private static final int MAX_TIMES_SHOWN = 3;
 
   private final long current;
   private final JsonObject versions;
@@ -108,12 +108,13 @@ final class SecretVersions {
         .toList();
   }
 
-  List<Note> evictionBy(SecretLimits limits) {
+  List<Note> evictionBy(KvVersionLimits limits) {
     List<Note> notes =
         new ArrayList<>(
-            limits.eviction(current, count(), version -> !has(version) || isDestroyed(version)));
-    if (count() > 0 && limits.mayBeLower()) {
-      notes.add(Omission.UNREADABLE_LIMITS.note());
+            limits.evictionNotes(
+                current, count(), version -> !has(version) || isDestroyed(version)));
+    if (count() > 0 && limits.isMaxVersionsUnknown()) {
+      notes.add(IntendedOmission.UNREADABLE_LIMITS.note());
     }
     return notes;
   }
@@ -123,16 +124,16 @@ final class SecretVersions {
    * those writes may be a colleague's. Versions that {@code max_versions} has removed are counted
    * too, but the warning can't show their times.
    */
-  List<Note> writesAfter(long version) {
+  List<Note> laterWritesWarning(long version) {
     if (current - version < 2) {
       return List.of();
     }
     Stream<Instant> times =
-        LongStream.rangeClosed(Math.max(version + 1, current - MAX_TIMES + 1), current)
+        LongStream.rangeClosed(Math.max(version + 1, current - MAX_TIMES_SHOWN + 1), current)
             .filter(this::has)
             .mapToObj(number -> createdTime(number).truncatedTo(ChronoUnit.SECONDS));
     return List.of(
-        SideEffect.REVERTS_WRITES.listing(
+        SideEffect.REVERTS_WRITES.noteWithValues(
             Stream.concat(Stream.of(current - version), times).toList()));
   }
 

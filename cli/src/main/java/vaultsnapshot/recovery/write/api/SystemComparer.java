@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
 /** Compares and writes the stored items below {@code sys/}. */
@@ -19,15 +19,15 @@ public final class SystemComparer {
 
   /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
   public static LiveComparison compare(
-      LiveMount system, Products products, String name, JsonObject stored)
+      LiveMount system, SourceAndTargetProducts products, String name, JsonObject stored)
       throws IOException, InterruptedException {
-    if (name.startsWith(Policies.FOLDER)) {
+    if (name.startsWith(Policies.API_PREFIX)) {
       return new Policies(system, products).compareStored(name, stored);
     }
-    if (name.startsWith(Workflows.FOLDER)) {
+    if (name.startsWith(Workflows.API_PREFIX)) {
       return new Workflows(system, products).compare(name, stored);
     }
-    if (name.startsWith(Quotas.FOLDER)) {
+    if (name.startsWith(Quotas.PREFIX)) {
       return compareQuota(system, name, stored, Quotas.pathOf(stored));
     }
     // Only HashiCorp Vault's password policies have entropy_source. There, its absence from a
@@ -36,7 +36,8 @@ public final class SystemComparer {
     return compare(
         system,
         name,
-        new JsonItem(stored, Fields.ofApi().withDocument("policy")).omitting(optional),
+        new JsonItem(stored, FieldRules.ofApi().withDocument("policy"))
+            .withFieldsAbsentWhenUnset(optional),
         system.read(name));
   }
 
@@ -75,16 +76,19 @@ public final class SystemComparer {
         .removeAll(List.of("id", "name", "type", "namespace_path", "mount_path", "path_suffix"));
     limit.addProperty("path", path);
     for (String field : List.of("interval", "block_interval")) {
-      limit.asMap().computeIfPresent(field, (_, time) -> Mount.seconds(time));
+      limit.asMap().computeIfPresent(field, (_, time) -> Mount.nanosToSeconds(time));
     }
     // Omit these fields if they are unset, so that the server applies its defaults.
     for (String field : List.of("group_by", "secondary_rate")) {
-      if (!Fields.isSet(limit.get(field))) {
+      if (!FieldRules.isSet(limit.get(field))) {
         limit.remove(field);
       }
     }
     return new JsonItem(
         limit,
-        Fields.ofApi().shows("path").ignores("name type").withDefaults(Json.of("group_by", "ip")));
+        FieldRules.ofApi()
+            .showValues("path")
+            .ignore("name type")
+            .withDefaults(Json.of("group_by", "ip")));
   }
 }

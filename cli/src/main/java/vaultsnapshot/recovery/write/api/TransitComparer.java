@@ -13,16 +13,16 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.compare.ApiLimits;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.OneWaySettings;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * Compares and writes a transit key with all its versions. The API restores a missing key exactly
@@ -42,7 +42,7 @@ public final class TransitComparer {
           SOFT_DELETED);
 
   public static final Difference MISSING =
-      Difference.MISSING.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()));
+      Difference.MISSING.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()));
 
   private TransitComparer() {}
 
@@ -62,24 +62,27 @@ public final class TransitComparer {
     }
     JsonObject policy = policyOf(backup);
     if (!hasVersionsOf(engine, target, found.get(), policy)) {
-      return LiveComparison.of(Difference.because(Problem.DIFFERENT_KEY.note()));
+      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.DIFFERENT_KEY.note()));
     }
     JsonObject live = settings(found.get());
     JsonObject wanted = settings(policy);
-    wanted.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
+    wanted
+        .asMap()
+        .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
     List<Note> problems = new ArrayList<>();
-    for (String flag : ApiLimits.toSwitchOff(policy, live)) {
+    for (String flag : OneWaySettings.flagsToTurnOff(policy, live)) {
       wanted.addProperty(flag, true);
-      problems.add(Problem.NEEDS_EXACT.note(flag));
+      problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
     // Vault and OpenBao are reported separately, by Products.lostOptions.
     wanted.keySet().retainAll(live.keySet());
-    JsonItem item = new JsonItem(wanted, Fields.ofApi());
-    Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
+    JsonItem item = new JsonItem(wanted, FieldRules.ofApi());
+    Difference difference = item.differenceTo(live, State.DIFFERENT).withProblems(problems);
     if (number(found.get(), "latest_version") > number(policy, "latest_version")) {
       difference =
-          difference.losing(List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
+          difference.withOmissions(
+              List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
     return new LiveComparison(difference, () -> configure(engine, target, item.changesTo(live)));
   }

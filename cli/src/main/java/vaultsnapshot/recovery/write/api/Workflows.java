@@ -8,13 +8,13 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /** Compares and writes workflows, which only OpenBao has, under {@code sys/workflows}. */
-public record Workflows(LiveMount system, Products products) {
-  public static final String FOLDER = "workflows/manage/";
+public record Workflows(LiveMount system, SourceAndTargetProducts products) {
+  public static final String API_PREFIX = "workflows/manage/";
 
   private static final String VERSION = "version";
 
@@ -25,7 +25,7 @@ public record Workflows(LiveMount system, Products products) {
   LiveComparison compare(String target, JsonObject stored)
       throws IOException, InterruptedException {
     if (!products.toOpenBao()) {
-      return LiveComparison.of(Difference.because(Problem.NEEDS_OPENBAO.note()));
+      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.NEEDS_OPENBAO.note()));
     }
     Optional<JsonObject> live = system.read(target);
     JsonObject wanted = stored.deepCopy();
@@ -35,7 +35,7 @@ public record Workflows(LiveMount system, Products products) {
     // read. The value -1 requires that the workflow doesn't exist.
     body.addProperty("cas", live.flatMap(now -> Json.wholeNumber(now, VERSION)).orElse(-1L));
     LiveComparison comparison =
-        new JsonItem(wanted, Fields.ofApi().ignores("path " + VERSION))
+        new JsonItem(wanted, FieldRules.ofApi().ignore("path " + VERSION))
             .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
     return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
         ? comparison.with(Difference.of(State.MISSING, List.of(SideEffect.UNAUTHENTICATED.note())))

@@ -38,7 +38,7 @@ record GroupAncestry(Set<String> groups, Set<String> policies) {
         }
       }
     }
-    return new GroupAncestry(groups, Policies.onlyIn(policies, List.of()));
+    return new GroupAncestry(groups, Policies.normalizedDifference(policies, List.of()));
   }
 
   Set<String> groupsAndPolicies() {

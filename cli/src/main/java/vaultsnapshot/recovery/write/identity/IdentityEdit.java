@@ -7,26 +7,26 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.Membership;
-import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.items.Alias;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
  * A change to one entity or group, which is written through the API.
  *
- * @param expected the entity or group as the plan saw it in the running cluster, or empty if it
- *     must be created
+ * @param current the entity or group as the plan saw it in the running cluster, or empty if it must
+ *     be created
  */
-record IdentityEdit(Optional<Identity> expected, Identity wanted) {
-  static final Fields RULES = Fields.ofApi().shows("policies aliases");
+record IdentityEdit(Optional<Identity> current, Identity wanted) {
+  static final FieldRules RULES = FieldRules.ofApi().showValues("policies aliases");
 
   /**
    * The fields whose whole value is compared and reverted. Memberships aren't among them, because
    * they are added and removed individually.
    */
-  static final List<String> REPLACED =
+  static final List<String> WHOLE_VALUE_FIELDS =
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
   /**
@@ -34,22 +34,22 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
    * group, the edit only removes its aliases and memberships, because the API can't show everything
    * that depends on an entity.
    */
-  static IdentityEdit of(Revert.EntityOrGroup write) {
+  static IdentityEdit of(WantedWrite.EntityOrGroup write) {
     return new IdentityEdit(
-        write.expected(),
-        write.wanted().orElseGet(() -> write.expected().orElseThrow().withoutLinks()));
+        write.current(),
+        write.wanted().orElseGet(() -> write.current().orElseThrow().withoutLinks()));
   }
 
   String id() {
     return wanted.id();
   }
 
-  JsonObject expectedFields() {
-    return expected.map(Identity::fields).orElseGet(JsonObject::new);
+  JsonObject currentFields() {
+    return current.map(Identity::fields).orElseGet(JsonObject::new);
   }
 
   List<String> changedFields() {
-    return RULES.differing(REPLACED, expectedFields(), wanted.fields());
+    return RULES.differingFields(WHOLE_VALUE_FIELDS, currentFields(), wanted.fields());
   }
 
   JsonObject changedSettings() {
@@ -59,15 +59,15 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
   }
 
   List<String> currentPolicies() {
-    return expected.map(Identity::policies).orElse(List.of());
+    return current.map(Identity::policies).orElse(List.of());
   }
 
   Set<String> gainedPolicies() {
-    return Policies.onlyIn(wanted.policies(), currentPolicies());
+    return Policies.normalizedDifference(wanted.policies(), currentPolicies());
   }
 
   Set<String> lostPolicies() {
-    return Policies.onlyIn(currentPolicies(), wanted.policies());
+    return Policies.normalizedDifference(currentPolicies(), wanted.policies());
   }
 
   boolean losesPolicies() {
@@ -78,20 +78,20 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
    * Returns the policies that this entity or group loses and whose text the run also rewrites. They
    * must be detached before their text changes.
    */
-  Set<String> detached(Predicate<String> isRewritten) {
+  Set<String> lostRewrittenPolicies(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }
 
   List<Alias> currentAliases() {
-    return expected.map(Identity::aliases).orElse(List.of());
+    return current.map(Identity::aliases).orElse(List.of());
   }
 
   /**
    * Returns the memberships that this edit adds if {@code gained}, or else those that it removes.
    */
-  Set<Membership> links(boolean gained) {
+  Set<Membership> memberships(boolean gained) {
     Set<Membership> before =
-        expected.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
+        current.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
     Set<Membership> after = Membership.storedIn(wanted).collect(Collectors.toSet());
     (gained ? after : before).removeAll(gained ? before : after);
     return gained ? after : before;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.UrlPaths;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
  * Checks whether the server would store a role unchanged if it were written through the API. When
@@ -30,9 +30,9 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
           "bound_claims");
 
   /** Returns whether the role has only known fields, in the server's current format. */
-  boolean isUnderstood(JsonObject role) {
+  boolean hasOnlyKnownFields(JsonObject role) {
     return role.keySet().stream().allMatch(field -> isKnown(role, field))
-        && kind.defaulted(openBao).stream()
+        && kind.serverFilledFields(openBao).stream()
             .allMatch(field ->
                 role.get(field) instanceof JsonPrimitive value && !value.getAsString().isEmpty())
         // The API joins an LDAP user's groups with commas, so these names can't be read back.
@@ -77,7 +77,7 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
       case "key_type" -> value.equals(new JsonPrimitive("ca"));
       case "role_version" -> value.equals(new JsonPrimitive(openBao ? 4 : 3));
       default ->
-          !Fields.isSet(value)
+          !FieldRules.isSet(value)
               || kind.credentials().contains(field)
               || (kind.writable().contains(field)
                   && (!kind.isDeprecated(field) || value.equals(role.get("token_" + field))));

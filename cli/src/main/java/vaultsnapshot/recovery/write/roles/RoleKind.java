@@ -20,14 +20,14 @@ enum RoleKind {
       policies period bind_secret_id secret_id_num_uses secret_id_ttl secret_id_bound_cidrs\
       """,
       /* credentials= */ "role_id hmac_key lower_case_role_name secret_id_prefix",
-      /* defaulted= */ "bind_secret_id"),
+      /* serverFilledFields= */ "bind_secret_id"),
   USERPASS(
       "auth/userpass",
       "user/",
       "users/",
       "policies ttl max_ttl bound_cidrs",
       /* credentials= */ "password_hash password",
-      /* defaulted= */ ""),
+      /* serverFilledFields= */ ""),
   KUBERNETES(
       "auth/kubernetes",
       "role/",
@@ -38,7 +38,7 @@ enum RoleKind {
       alias_name_source\
       """,
       /* credentials= */ "",
-      /* defaulted= */ "alias_name_source"),
+      /* serverFilledFields= */ "alias_name_source"),
   JWT(
       "auth/(jwt|oidc)",
       "role/",
@@ -51,7 +51,7 @@ enum RoleKind {
       user_claim_json_pointer oidc_disable_confirmation token_policies_template_claims\
       """,
       /* credentials= */ "",
-      /* defaulted= */ "role_type bound_claims_type openbao:callback_mode"),
+      /* serverFilledFields= */ "role_type bound_claims_type openbao:callback_mode"),
   CERT(
       "auth/cert",
       "cert/",
@@ -64,7 +64,7 @@ enum RoleKind {
       ocsp_fail_open ocsp_query_all_servers ocsp_this_update_max_age ocsp_max_retries\
       """,
       /* credentials= */ "",
-      /* defaulted= */ "name display_name vault:ocsp_max_retries"),
+      /* serverFilledFields= */ "name display_name vault:ocsp_max_retries"),
   LDAP_GROUP("auth/ldap", "group/", "groups/", "policies"),
   LDAP_USER("auth/ldap", "user/", "users/", "policies groups"),
   OKTA_GROUP("auth/okta", "group/", "groups/", "policies"),
@@ -80,7 +80,7 @@ enum RoleKind {
       renewable allowed_entity_aliases\
       """,
       /* credentials= */ "",
-      /* defaulted= */ "name token_type renewable"),
+      /* serverFilledFields= */ "name token_type renewable"),
   DATABASE(
       "database",
       "role/",
@@ -90,7 +90,7 @@ enum RoleKind {
       default_ttl max_ttl credential_type\
       """,
       /* credentials= */ "",
-      /* defaulted= */ ""),
+      /* serverFilledFields= */ ""),
   SSH(
       "ssh",
       "roles/",
@@ -105,7 +105,7 @@ enum RoleKind {
       allowed_user_key_lengths algorithm_signer not_before_duration issuer_ref\
       """,
       /* credentials= */ "",
-      /* defaulted= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
+      /* serverFilledFields= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
 
   /**
    * The writable token fields that the roles of all auth methods have, except those of the token
@@ -123,7 +123,7 @@ enum RoleKind {
   private final String apiPrefix;
   private final List<String> writable;
   private final String credentials;
-  private final String defaulted;
+  private final String serverFilledFields;
   private final boolean isMapping;
 
   /** Creates a kind of {@linkplain #isMapping mapping}, which has no token fields. */
@@ -133,7 +133,7 @@ enum RoleKind {
     this.apiPrefix = apiPrefix;
     this.writable = words(writable);
     this.credentials = "";
-    this.defaulted = "";
+    this.serverFilledFields = "";
     this.isMapping = true;
   }
 
@@ -143,13 +143,13 @@ enum RoleKind {
       String apiPrefix,
       String writable,
       String credentials,
-      String defaulted) {
+      String serverFilledFields) {
     this.mountType = mountType;
     this.storagePrefix = storagePrefix;
     this.apiPrefix = apiPrefix;
     this.writable = words(mountType.startsWith("auth/") ? writable + " " + TOKEN_FIELDS : writable);
     this.credentials = credentials;
-    this.defaulted = defaulted;
+    this.serverFilledFields = serverFilledFields;
     this.isMapping = false;
   }
 
@@ -203,8 +203,8 @@ enum RoleKind {
    * Returns the fields that the server fills in on every write. A stored role that lacks one of
    * them has an older format, which the API can't reproduce.
    */
-  List<String> defaulted(boolean openBao) {
-    return words(defaulted.replace(openBao ? "openbao:" : "vault:", "")).stream()
+  List<String> serverFilledFields(boolean openBao) {
+    return words(serverFilledFields.replace(openBao ? "openbao:" : "vault:", "")).stream()
         .filter(field -> !field.contains(":"))
         .toList();
   }

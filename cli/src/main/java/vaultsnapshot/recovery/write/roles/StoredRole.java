@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /** Translates a role's stored record into the names and units of the API. */
 final class StoredRole {
@@ -58,7 +58,7 @@ final class StoredRole {
     }
     JsonObject role = new JsonObject();
     for (String stored : flat.keySet()) {
-      String field = ApiFields.ofStored(stored);
+      String field = ApiFields.apiNameOfStoredField(stored);
       Optional<JsonElement> value = convert(field, flat.get(stored));
       if (value.isEmpty() || role.has(field)) {
         return Optional.empty();
@@ -70,7 +70,8 @@ final class StoredRole {
 
   /** Returns whether a value differs from what the server assumes for a missing field. */
   static boolean isSet(JsonObject role, String field) {
-    return Fields.isSet(role.get(field)) && !role.get(field).equals(zero(field, role.get(field)));
+    return FieldRules.isSet(role.get(field))
+        && !role.get(field).equals(zero(field, role.get(field)));
   }
 
   /**

@@ -55,7 +55,7 @@ final class SavedPlanTest {
             TimeWindow.UNLIMITED,
             Optional.empty());
     SavedPlan.write(
-        file, report(Operation.UNDO, plan), RecordJson.tree(request), MACS, SamplePlans.NOW);
+        file, report(Operation.UNDO, plan), RecordJson.toObject(request), MACS, SamplePlans.NOW);
     return file;
   }
 
@@ -75,7 +75,7 @@ final class SavedPlanTest {
                 change(
                     Action.CREATE,
                     "sys/policies/acl/odd",
-                    new FieldDiff.Document("policy", "", "# \uFFFD \u009b \u202e"))))) {
+                    new FieldDiff.PolicyDocument("policy", "", "# \uFFFD \u009b \u202e"))))) {
       assertThat(SavedPlan.read(save(plan), Operation.UNDO).approved().plan()).isEqualTo(plan);
       assertThat(outdated(save(plan), plan)).isEmpty();
     }

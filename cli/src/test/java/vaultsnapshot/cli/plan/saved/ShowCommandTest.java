@@ -104,7 +104,7 @@ final class ShowCommandTest {
             "exact",
             false,
             "window",
-            RecordJson.tree(report.window())),
+            RecordJson.toObject(report.window())),
         new PlanMacs(new byte[32]),
         SamplePlans.NOW);
     return Files.readString(home.resolve("plan.json"));
@@ -120,7 +120,7 @@ final class ShowCommandTest {
         .startsWith("Command:  undo\nSaved:    2026-12-24 16:30:00 UTC")
         .contains("by " + System.getProperty("user.name"))
         .contains(
-            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).complete())
+            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).unshortened())
                 .replace("./vault", "vault"));
   }
 
@@ -147,7 +147,7 @@ final class ShowCommandTest {
   void wrongValueOfANoteIsNamed() throws IOException {
     Plan plan =
         SamplePlans.plan(
-            SamplePlans.rotated("a").noting(List.of(SideEffect.WITH_SECRET_IDS.note(77))));
+            SamplePlans.rotated("a").withNotes(List.of(SideEffect.WITH_SECRET_IDS.note(77))));
 
     assertThat(
             show(

@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.notes.NoteText;
-import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -36,7 +36,7 @@ final class SuggestedCommandTest {
   }
 
   private static Suggestions after(SuggestedCommand run, String... differing) {
-    return Suggestions.of(RENDERER, run, paths(differing), /* canPick= */ true);
+    return Suggestions.of(RENDERER, run, paths(differing), /* canSuggestInteractiveUndo= */ true);
   }
 
   private static SuggestedUndo undo(Exclusions exclusions) {
@@ -62,17 +62,17 @@ final class SuggestedCommandTest {
     return Exclusions.of(paths(paths), List.of());
   }
 
-  private static String text(Suggestions suggest, String item, Note note) {
+  private static String text(Suggestions suggestions, String item, Note note) {
     PlanReport.Operation operation =
-        suggest.run().orElseThrow() instanceof SuggestedUndo
+        suggestions.runningCommand().orElseThrow() instanceof SuggestedUndo
             ? PlanReport.Operation.UNDO
             : PlanReport.Operation.RECOVER;
-    NoteText words = new NoteText(operation, suggest, new FullPath(item), note);
-    return words.text() + "\n" + String.join("\n", ReasonTexts.remedies(List.of(words)));
+    NoteRenderer words = new NoteRenderer(operation, suggestions, new FullPath(item), note);
+    return words.text() + "\n" + String.join("\n", MergeSkipTexts.remedies(List.of(words)));
   }
 
-  private static List<String> commands(Suggestions suggest, String item, Note note) {
-    return text(suggest, item, note)
+  private static List<String> commands(Suggestions suggestions, String item, Note note) {
+    return text(suggestions, item, note)
         .lines()
         .filter(line -> line.startsWith("  vs "))
         .map(line -> line.substring("  vs ".length()))
@@ -81,61 +81,70 @@ final class SuggestedCommandTest {
 
   @Test
   void repeatedUndoKeepsItsTimesAndExclusions() {
-    Suggestions suggest = after(undo(excluded("kv/later")));
+    Suggestions suggestions = after(undo(excluded("kv/later")));
 
-    assertThat(suggest.undoWithOldCredentials(paths("auth/u/ann")))
+    assertThat(suggestions.undoWithOldCredentials(paths("auth/u/ann")))
         .hasValue(
             "\n  vs undo %s %s --exclude kv/later --old-credentials auth/u/ann".formatted(T1, T2));
-    assertThat(suggest.adding(Flag.EXACT))
+    assertThat(suggestions.addOptionAdvice(Flag.EXACT))
         .endsWith("%s %s --exclude kv/later --exact".formatted(T1, T2));
   }
 
   @Test
   void narrowedUndoKeepsOnlyTheExclusionsThatItNeeds() {
-    Suggestions suggest = after(undo(excluded("kv/later", "old/kept", "identity/entity/name/bob")));
+    Suggestions suggestions =
+        after(undo(excluded("kv/later", "old/kept", "identity/entity/name/bob")));
 
     assertThat(
-            commands(suggest, "old/a", MergeSkipReason.ENGINE_DISABLED.about(new FullPath("old/"))))
+            commands(
+                suggestions,
+                "old/a",
+                MergeSkipReason.ENGINE_DISABLED.noteAbout(new FullPath("old/"))))
         .containsExactly("undo " + T1 + " --path old/ --exclude old/kept");
-    assertThat(commands(suggest, "identity/group/name/dev", MergeSkipReason.DELETED_LATER.note()))
+    assertThat(
+            commands(suggestions, "identity/group/name/dev", MergeSkipReason.DELETED_LATER.note()))
         .containsExactly(
             "undo " + T1 + " --path identity/group/name/dev --exclude identity/entity/name/bob");
   }
 
   @Test
   void exclusionThatCannotBeTypedLeavesOnlyUnrelatedCommands() {
-    Suggestions suggest = after(undo(Exclusions.of(List.of(), paths("moved/a"))));
+    Suggestions suggestions = after(undo(Exclusions.of(List.of(), paths("moved/a"))));
 
-    assertThat(suggest.adding(Flag.EXACT)).isEqualTo("add --exact.");
-    assertThat(suggest.undoUpToNow(paths("moved/"))).contains(T1).doesNotContain("\n");
-    assertThat(suggest.undoUpToNow(paths("kv/a"))).endsWith("--path kv/a");
+    assertThat(suggestions.addOptionAdvice(Flag.EXACT)).isEqualTo("add --exact.");
+    assertThat(suggestions.undoUpToNowAdvice(paths("moved/"))).contains(T1).doesNotContain("\n");
+    assertThat(suggestions.undoUpToNowAdvice(paths("kv/a"))).endsWith("--path kv/a");
   }
 
   @Test
   void changesBelowAConflictAreNotSelected() {
-    Suggestions suggest = after(undo(Exclusions.NONE), "kv/app", "kv/app/db");
+    Suggestions suggestions = after(undo(Exclusions.NONE), "kv/app", "kv/app/db");
     Note conflict = MergeSkipReason.DELETED_LATER.note();
 
-    assertThat(commands(suggest, "kv/app", conflict))
+    assertThat(commands(suggestions, "kv/app", conflict))
         .containsExactly("undo " + T1 + " --path kv/app --exclude kv/app/");
-    assertThat(commands(suggest, "kv/", conflict)).isEmpty();
+    assertThat(commands(suggestions, "kv/", conflict)).isEmpty();
   }
 
   @Test
   void overwriteNeverSpreadsToAFolder() {
-    Suggestions suggest = after(recover("kv/app/", "sys/policies/acl/web"));
+    Suggestions suggestions = after(recover("kv/app/", "sys/policies/acl/web"));
     FullPath group = new FullPath("identity/group/name/dev");
 
     assertThat(
             commands(
-                suggest, "sys/policies/acl/web", Problem.DEAD_REFERENCE.about(group, "IDENTITY")))
+                suggestions,
+                "sys/policies/acl/web",
+                ItemProblem.DEAD_REFERENCE.noteAbout(group, "IDENTITY")))
         .containsExactly("recover identity/group/name/dev --exact --overwrite --snapshot s.snap");
     assertThat(
             commands(
-                suggest, "sys/policies/acl/web", Problem.BREAKS_REFERENCE.about(group, "IDENTITY")))
+                suggestions,
+                "sys/policies/acl/web",
+                ItemProblem.BREAKS_REFERENCE.noteAbout(group, "IDENTITY")))
         .containsExactly(
             "recover sys/policies/acl/web identity/group/name/dev --exact --overwrite --snapshot s.snap");
-    assertThat(commands(suggest, "sys/policies/acl/web", Problem.NEEDS_OVERWRITE.note()))
+    assertThat(commands(suggestions, "sys/policies/acl/web", ItemProblem.NEEDS_OVERWRITE.note()))
         .containsExactly("recover sys/policies/acl/web --overwrite --snapshot s.snap");
   }
 
@@ -146,15 +155,15 @@ final class SuggestedCommandTest {
 
     assertThat(
             Stream.of(
-                Problem.DIFFERENT_KEY.note(),
-                Problem.KEY_TRIMMED.note(2),
-                Problem.RETRY_WITH_OVERWRITE.note(),
-                Problem.NEEDS_EXACT.note("exportable"),
-                Problem.ISSUER_MISSING.about(new FullPath("t/issuer/a")),
-                Notice.WITHOUT_KV_HISTORY.about(new FullPath("copy/"))))
+                ItemProblem.DIFFERENT_KEY.note(),
+                ItemProblem.KEY_TRIMMED.note(2),
+                ItemProblem.RETRY_WITH_OVERWRITE.note(),
+                ItemProblem.NEEDS_EXACT.note("exportable"),
+                ItemProblem.ISSUER_MISSING.noteAbout(new FullPath("t/issuer/a")),
+                PlanNotice.WITHOUT_KV_HISTORY.noteAbout(new FullPath("copy/"))))
         .allSatisfy(note -> assertThat(commands(folder, "copy/keys/a", note)).isEmpty());
-    assertThat(folder.pickOverwritten()).isEmpty();
-    assertThat(commands(item, "kv/b", Problem.NEEDS_OVERWRITE.note()))
+    assertThat(folder.interactiveUndoCommand()).isEmpty();
+    assertThat(commands(item, "kv/b", ItemProblem.NEEDS_OVERWRITE.note()))
         .containsExactly("recover kv/a --to kv/b --overwrite --snapshot s.snap");
   }
 
@@ -164,30 +173,30 @@ final class SuggestedCommandTest {
             commands(
                 after(recover("t/")),
                 "t/keys/a",
-                Problem.DIFFERENT_KEY.note(Problem.IN_OTHER_MOUNT)))
+                ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT)))
         .containsExactly("recover t/keys/a --to t/keys/a-recovered --snapshot s.snap");
   }
 
   @Test
   void itemInAMovedMountIsNotRecoveredByItsNewPath() {
-    assertThat(commands(after(recover("old/a")), "new/a", Problem.NEEDS_OVERWRITE.note()))
+    assertThat(commands(after(recover("old/a")), "new/a", ItemProblem.NEEDS_OVERWRITE.note()))
         .containsExactly("recover old/a --overwrite --snapshot s.snap");
-    assertThat(text(after(recover("old/a", "old/b")), "new/a", Problem.NEEDS_OVERWRITE.note()))
+    assertThat(text(after(recover("old/a", "old/b")), "new/a", ItemProblem.NEEDS_OVERWRITE.note()))
         .contains("--overwrite --snapshot s.snap")
         .doesNotContain("vs recover");
   }
 
   @Test
   void excludedPathIsNeverSuggested() {
-    Suggestions suggest = after(recover(excluded("pki/issuer/"), WantedPath.of("pki/")));
+    Suggestions suggestions = after(recover(excluded("pki/issuer/"), WantedPath.of("pki/")));
 
     assertThat(
             commands(
-                suggest,
+                suggestions,
                 "pki/roles/web",
-                Problem.ISSUER_MISSING.about(new FullPath("pki/issuer/a"))))
+                ItemProblem.ISSUER_MISSING.noteAbout(new FullPath("pki/issuer/a"))))
         .isEmpty();
-    assertThat(suggest.pickOverwritten()).isEmpty();
+    assertThat(suggestions.interactiveUndoCommand()).isEmpty();
   }
 
   @Test
@@ -195,9 +204,9 @@ final class SuggestedCommandTest {
     assertThat(
             Stream.of(
                 MergeSkipReason.ALREADY_DELETED.note(),
-                Omission.UNCOMPARED.note(),
-                Omission.MFA_SECRETS.note(),
-                Problem.DEAD_REFERENCE.about(new FullPath("auth/approle/role/a"), "ROLE")))
+                IntendedOmission.UNCOMPARED.note(),
+                IntendedOmission.MFA_SECRETS.note(),
+                ItemProblem.DEAD_REFERENCE.noteAbout(new FullPath("auth/approle/role/a"), "ROLE")))
         .allSatisfy(note -> assertThat(commands(after(recover("kv/")), "kv/a", note)).isEmpty());
   }
 

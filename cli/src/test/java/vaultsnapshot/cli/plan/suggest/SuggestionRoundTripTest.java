@@ -29,7 +29,7 @@ import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -116,7 +116,7 @@ final class SuggestionRoundTripTest {
   }
 
   private FullPath item() {
-    return Stream.generate(this::path).filter(path -> !path.isFolder()).findFirst().orElseThrow();
+    return Stream.generate(this::path).filter(path -> !path.isPrefix()).findFirst().orElseThrow();
   }
 
   private List<FullPath> paths(int least) {
@@ -136,11 +136,11 @@ final class SuggestionRoundTripTest {
           case 1 -> List.of(WantedPath.of(FullPath.of(namespace, "kv/a").text()));
           default -> paths(1).stream().map(path -> WantedPath.of(path.text())).toList();
         };
-    List<Permission> permissions =
-        Stream.of(Permission.values())
-            .filter(each -> random.nextInt(4) == 0 && (form > 1 || each != Permission.WHOLE))
+    List<RecoverOption> options =
+        Stream.of(RecoverOption.values())
+            .filter(each -> random.nextInt(4) == 0 && (form > 1 || each != RecoverOption.WHOLE))
             .toList();
-    boolean oldCredentials = permissions.contains(Permission.OVERWRITE) && random.nextBoolean();
+    boolean oldCredentials = options.contains(RecoverOption.OVERWRITE) && random.nextBoolean();
     return SuggestedRecover.of(
         new RecoverArguments(
             paths,
@@ -148,7 +148,7 @@ final class SuggestionRoundTripTest {
             paths,
             oldCredentials ? paths : List.of(),
             Optional.of(3L).filter(_ -> form == 1),
-            permissions,
+            options,
             SecretChoice.NONE),
         pick(List.of("a.snap", "s3://b/it's.snap")),
         Set.of());
@@ -180,18 +180,18 @@ final class SuggestionRoundTripTest {
             .toArray(Flag[]::new);
     FullPath item = item();
     return switch (random.nextInt(7)) {
-      case 0 -> command.again(flags);
+      case 0 -> command.withFlags(flags);
       case 1 -> command.excluding(paths(1));
-      case 2 -> command.recoverOnly(paths(1), flags);
+      case 2 -> command.recoverSnapshotPaths(paths(1), flags);
       case 3 -> command.recoverItems(paths(1), flags);
       case 4 -> command.including(paths(1));
-      case 5 -> command.copyTo(item, item.resolve("-recovered"));
+      case 5 -> command.recoverTo(item, item.resolve("-recovered"));
       default ->
           switch (command) {
-            case SuggestedRecover recover -> recover.pickOverwritten();
+            case SuggestedRecover recover -> recover.interactiveUndo();
             case SuggestedUndo undo ->
                 undo.withOldCredentials(paths(0))
-                    .only(paths(1), _ -> random.nextBoolean())
+                    .limitedTo(paths(1), _ -> random.nextBoolean())
                     .map(SuggestedCommand.class::cast);
           };
     };
@@ -221,7 +221,7 @@ final class SuggestionRoundTripTest {
             InputStream.nullInputStream(),
             new SafeOutput(OutputStream.nullOutputStream()),
             new SafeOutput(OutputStream.nullOutputStream()),
-            /* terminal= */ true,
+            /* isInteractive= */ true,
             InstantSource.system());
     boolean isUndo = words.get(1).equals("undo");
     Object command = isUndo ? new UndoCommand(context) : new RecoverCommand(context);

@@ -9,11 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.cli.plan.saved.PlanJson;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.support.GoldenFile;
@@ -30,20 +30,22 @@ final class CodesPage {
           entry(
               SideEffect.MATCHED_BY_NAME, "Recovers the membership of OTHER, matched only by name"),
           entry(SideEffect.REATTACHES_QUOTA, "The quota will limit its original mount again"),
-          entry(Omission.UNCHECKED_REFERENCE, "Your token can't check the reference to OTHER"),
-          entry(Problem.ERROR, "An error occurred, which MESSAGE describes"),
-          entry(Problem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
-          entry(Problem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),
-          entry(Problem.QUOTA_FROM_PAUSE, "The snapshot has the lowered quotas of a pause"),
           entry(
-              Problem.MOUNT_PATH_TAKEN,
+              IntendedOmission.UNCHECKED_REFERENCE,
+              "Your token can't check the reference to OTHER"),
+          entry(ItemProblem.ERROR, "An error occurred, which MESSAGE describes"),
+          entry(ItemProblem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
+          entry(ItemProblem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),
+          entry(ItemProblem.QUOTA_FROM_PAUSE, "The snapshot has the lowered quotas of a pause"),
+          entry(
+              ItemProblem.MOUNT_PATH_TAKEN,
               "The mount can't move back from OTHER, because its path is taken"),
-          entry(Problem.UNDELETE_MANUALLY, "VERSIONS may still be scheduled for deletion"),
-          entry(Problem.RETRY_WITH_OVERWRITE, "A second run may need --overwrite"),
+          entry(ItemProblem.UNDELETE_MANUALLY, "VERSIONS may still be scheduled for deletion"),
+          entry(ItemProblem.RETRY_WITH_OVERWRITE, "A second run may need --overwrite"),
           entry(
-              Problem.VERSION_STILL_HELD,
+              ItemProblem.VERSION_STILL_HELD,
               "Vault still has version VERSION, from before the snapshot"),
-          entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
+          entry(ItemProblem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
           entry(
               SnapshotWarning.OTHER_SEAL_KEY,
@@ -54,13 +56,14 @@ final class CodesPage {
           entry(
               SnapshotWarning.SEAL_KEY_UNCONFIRMED,
               "No earlier snapshot in S3 confirms the seal key KEY"),
-          entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
           entry(
-              Problem.IS_NAMESPACE,
+              PlanNotice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
+          entry(
+              ItemProblem.IS_NAMESPACE,
               "The path is a whole namespace. If the cluster lacks it, `paths` lists what can be recovered after recreating it"),
-          entry(Notice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
+          entry(PlanNotice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
           entry(
-              Notice.CLUSTER_NEEDS_ATTENTION,
+              PlanNotice.CLUSTER_NEEDS_ATTENTION,
               "Clients may get HTTP 429 or outdated data until you follow the printed instructions"));
 
   private final Map<String, Map<String, String>> tables = new LinkedHashMap<>();
@@ -68,7 +71,7 @@ final class CodesPage {
   void add(String heading, Note.Code code, String message) {
     tables
         .computeIfAbsent(heading, _ -> new TreeMap<>())
-        .put(PlanJson.label(code), MEANINGS.getOrDefault(code, firstSentence(message)));
+        .put(PlanJson.jsonName(code), MEANINGS.getOrDefault(code, firstSentence(message)));
   }
 
   void assertIsCurrent() throws IOException {

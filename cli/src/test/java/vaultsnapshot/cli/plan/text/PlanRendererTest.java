@@ -23,22 +23,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.plan.notes.NoteText;
-import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.policy.PolicyDiff;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
@@ -111,13 +111,14 @@ final class PlanRendererTest {
     JsonObject document = json.plan();
     document.add(
         "result", json.result(resultOf(json.report().plan(), json.report().plan().failures())));
-    assertGolden("undo.json", PlanJson.print(document));
+    assertGolden("undo.json", PlanJson.format(document));
   }
 
   @Test
   void resultCountsTheItemsThatNeedOverwrite() {
     PlanReport report = SamplePlans.policy();
-    Skip kept = new Skip(new FullPath("secret/a"), Skip.Category.KEPT, Omission.DIFFERS.note());
+    Skip kept =
+        new Skip(new FullPath("secret/a"), Skip.Category.KEPT, IntendedOmission.DIFFERS.note());
     RunResult result = resultOf(report.plan(), List.of(kept));
 
     assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summary()))
@@ -126,17 +127,18 @@ final class PlanRendererTest {
 
   @Test
   void tokenOfTheBackupIsOnlyInTheDetailsAndInAnEmptyPlan() {
-    List<Note> token = List.of(Notice.TOKENS_REVOKED.note(1));
+    List<Note> token = List.of(PlanNotice.TOKENS_REVOKED.note(1));
     Plan plan = SamplePlans.policy().plan();
 
-    assertThat(Line.join(renderer(plan.withNotices(token)).complete())).doesNotContain("token");
-    assertThat(Line.join(renderer(plan.withNotices(token)).details()))
+    assertThat(Line.join(renderer(plan.withNotices(token)).unshortened())).doesNotContain("token");
+    assertThat(Line.join(renderer(plan.withNotices(token)).withAllDetails()))
         .contains("1 unexpired token");
-    assertThat(Line.join(renderer(plan().withNotices(token)).complete()))
+    assertThat(Line.join(renderer(plan().withNotices(token)).unshortened()))
         .contains("1 unexpired token");
     assertThat(
             Line.join(
-                renderer(plan.withNotices(List.of(Notice.TOKENS_REVOKED.note(2)))).complete()))
+                renderer(plan.withNotices(List.of(PlanNotice.TOKENS_REVOKED.note(2))))
+                    .unshortened()))
         .contains("2 unexpired tokens");
   }
 
@@ -153,7 +155,7 @@ final class PlanRendererTest {
             .toList();
     PlanRenderer renderer = renderer(Plan.of(List.of(), conflicts, List.of(), 0));
 
-    assertThat(Line.join(renderer.complete()))
+    assertThat(Line.join(renderer.unshortened()))
         .containsOnlyOnce("edited again")
         .contains("--path secret/0 --path secret/1", "--exclude secret/" + (size - 1));
     assertThat(Line.join(renderer.folded("type d"))).containsOnlyOnce("edited again");
@@ -187,11 +189,11 @@ final class PlanRendererTest {
         Map.of(
             SideEffect.class,
             "Side effects of a change",
-            Omission.class,
+            IntendedOmission.class,
             "Left out by design",
-            Problem.class,
+            ItemProblem.class,
             "Problems",
-            Notice.class,
+            PlanNotice.class,
             "Notices about a mount or a run",
             SnapshotWarning.class,
             "Notices about a snapshot",
@@ -203,37 +205,37 @@ final class PlanRendererTest {
         // These notices list items of the plan itself.
         FullPath other =
             new FullPath(
-                code == Notice.OUTDATED_ITEMS || code == Notice.ITEMS_LEFT_BEHIND
+                code == PlanNotice.OUTDATED_ITEMS || code == PlanNotice.ITEMS_LEFT_BEHIND
                     ? "ITEM"
                     : "OTHER");
         SampleValues sample = SampleValues.of((Note.Code) code);
         Note note =
             new Note(
                 (Note.Code) code,
-                code == MergeSkipReason.ALIAS_TAKEN || code == Problem.ALIAS_IN_USE
+                code == MergeSkipReason.ALIAS_TAKEN || code == ItemProblem.ALIAS_IN_USE
                     ? List.of(
                         new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
                     : Collections.nCopies(code == MergeSkipReason.LINK_TO_NAMESAKE ? 3 : 1, other),
                 sample.values());
-        NoteText words =
-            new NoteText(
+        NoteRenderer words =
+            new NoteRenderer(
                 Set.of(
-                            Problem.NEEDS_OVERWRITE,
-                            Problem.DELETE_AND_RETRY,
-                            Notice.EXACT_KEEPS_IDS,
-                            Notice.OUTDATED_ITEMS,
-                            Notice.ITEMS_LEFT_BEHIND)
+                            ItemProblem.NEEDS_OVERWRITE,
+                            ItemProblem.DELETE_AND_RETRY,
+                            PlanNotice.EXACT_KEEPS_IDS,
+                            PlanNotice.OUTDATED_ITEMS,
+                            PlanNotice.ITEMS_LEFT_BEHIND)
                         .contains(code)
                     ? SamplePlans.policy()
                     : incident(0),
                 new FullPath("ITEM"),
                 note);
         page.add(headings.get(type), note.code(), sample.withNames(words.text()));
-        text.append(PlanJson.label(note.code()))
+        text.append(PlanJson.jsonName(note.code()))
             .append(": ")
             .append(sample.withNames(words.text()))
             .append('\n');
-        ReasonTexts.remedies(List.of(words))
+        MergeSkipTexts.remedies(List.of(words))
             .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
       }
     }
@@ -262,7 +264,7 @@ final class PlanRendererTest {
     Layout window = new Layout(80, new Layout.Window(24, 80));
     PlanRenderer renderer = new PlanRenderer(incident(1), window, SamplePlans.NOW);
 
-    assertThat(renderer.folded("type d")).hasSizeGreaterThan(24).isEqualTo(renderer.complete());
+    assertThat(renderer.folded("type d")).hasSizeGreaterThan(24).isEqualTo(renderer.unshortened());
   }
 
   @Test
@@ -271,8 +273,8 @@ final class PlanRendererTest {
         IntStream.range(100, 200)
             .mapToObj(i -> change(Action.UPDATE, "secret/" + i))
             .toArray(PlannedChange[]::new);
-    changes[25] = changes[25].noting(List.of(SideEffect.REVERTS_WRITES.note(2)));
-    changes[50] = changes[50].noting(List.of(SideEffect.REPLACES_CREDENTIALS.note("password")));
+    changes[25] = changes[25].withNotes(List.of(SideEffect.REVERTS_WRITES.note(2)));
+    changes[50] = changes[50].withNotes(List.of(SideEffect.REPLACES_CREDENTIALS.note("password")));
 
     assertThat(Line.join(screen(report(Operation.RECOVER, plan(changes)))))
         .contains(
@@ -284,11 +286,11 @@ final class PlanRendererTest {
   @Test
   void shortenedUndoNamesALaterWriteAndEachGrantedPolicy() {
     FieldDiff policies =
-        new FieldDiff.Members(
+        new FieldDiff.Elements(
             "token_policies", List.of("wide"), List.of("narrow", "payments-admin"));
     PlannedChange secret =
         change(Action.UPDATE, "secret/rotated")
-            .with(
+            .withWriteTimes(
                 new WriteTimes(
                     Stream.of("13:41", "13:50")
                         .map(time -> Instant.parse("2026-12-24T" + time + ":00Z"))
@@ -318,7 +320,7 @@ final class PlanRendererTest {
                     change(
                         Action.CREATE,
                         "sys/policies/acl/a",
-                        new FieldDiff.Document("policy", "", "# rule\n".repeat(500))))));
+                        new FieldDiff.PolicyDocument("policy", "", "# rule\n".repeat(500))))));
 
     assertThat(lines).hasSize(38);
     assertThat(Line.join(lines)).contains("+ # rule", "more lines", "type d");
@@ -348,9 +350,9 @@ final class PlanRendererTest {
                   Action.UPDATE,
                   "sys/" + fake,
                   new FieldDiff.Value(fake, fake, fake),
-                  new FieldDiff.Members(fake, List.of(fake), List.of()),
-                  new FieldDiff.Document("policy", "", fake))
-              .noting(List.of(SideEffect.JOINS_GROUPS.note(fake)));
+                  new FieldDiff.Elements(fake, List.of(fake), List.of()),
+                  new FieldDiff.PolicyDocument("policy", "", fake))
+              .withNotes(List.of(SideEffect.JOINS_GROUPS.note(fake)));
       for (Line line : screen(report(Operation.UNDO, plan(change)))) {
         assertThat(line.text()).matches("[ -~]*").doesNotMatch("(.{80})*Plan: fake.*");
       }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 
 /**
  * Names the values of a note code in {@code codes.md}. Messages parse some as numbers, so numbers
@@ -16,11 +16,11 @@ record SampleValues(List<String> names) {
   private static final int FIRST_NUMBER = 701;
 
   static SampleValues of(Note.Code code) {
-    if (code == Notice.WHOLE_MOUNTS) {
+    if (code == PlanNotice.WHOLE_MOUNTS) {
       return new SampleValues(List.of());
     }
     String names =
-        switch (PlanJson.label(code)) {
+        switch (PlanJson.jsonName(code)) {
           case "keeps-version",
               "undeletes",
               "renumbered",

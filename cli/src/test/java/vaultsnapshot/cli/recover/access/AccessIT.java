@@ -55,7 +55,7 @@ final class AccessIT {
   }
 
   private static FieldDiff adds(String field, String member) {
-    return new FieldDiff.Members(field, List.of(), List.of(member));
+    return new FieldDiff.Elements(field, List.of(), List.of(member));
   }
 
   private static void policy(String name) {

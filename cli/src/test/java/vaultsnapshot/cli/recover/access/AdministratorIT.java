@@ -27,10 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -171,7 +171,7 @@ final class AdministratorIT {
 
     assertThat(vault.diff(damaged)).isEmpty();
     assertThat(result.codes("auth/token/lookup-self"))
-        .containsExactly(Problem.TOKEN_LOCKED_OUT, Problem.NEEDS_OTHER_TOKEN);
+        .containsExactly(ItemProblem.TOKEN_LOCKED_OUT, ItemProblem.NEEDS_OTHER_TOKEN);
   }
 
   @ParameterizedTest
@@ -200,7 +200,7 @@ final class AdministratorIT {
 
     JsonPlan refused = JsonPlan.of(run("undo", snapshot), 3);
 
-    assertThat(refused.codes("auth/token/lookup-self")).contains(Problem.TOKEN_LOCKED_OUT);
+    assertThat(refused.codes("auth/token/lookup-self")).contains(ItemProblem.TOKEN_LOCKED_OUT);
     assertThat(vault.diff(damaged)).isEmpty();
   }
 
@@ -227,7 +227,7 @@ final class AdministratorIT {
     put(other, ADMIN);
     vault.write(group, "{'policies':'%s-ops'}", name);
     vault.delete(policy);
-    Note warning = Notice.POLICIES_MISSING.about(new FullPath(policy));
+    Note warning = PlanNotice.POLICIES_MISSING.noteAbout(new FullPath(policy));
 
     assertThat(JsonPlan.of(run("recover", snapshot, group, "--dry-run"), 0).notices())
         .contains(warning);
@@ -316,7 +316,7 @@ final class AdministratorIT {
 
     JsonPlan result = JsonPlan.of(run("recover", snapshot, "--paths=" + lines), isOrphan ? 0 : 3);
 
-    assertThat(result.codes(mount + "/").contains(Problem.TOKEN_PARENT_UNKNOWN))
+    assertThat(result.codes(mount + "/").contains(ItemProblem.TOKEN_PARENT_UNKNOWN))
         .isEqualTo(!isOrphan);
     assertThat(vault.has("sys/" + mount)).isEqualTo(isOrphan);
   }
@@ -389,7 +389,7 @@ final class AdministratorIT {
     TestCommandLine cli = vault.withToken(token);
     AtomicBoolean hasWritten = new AtomicBoolean();
     cli.when(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           if (!hasWritten.getAndSet(true)) {
             vault.write("cubbyhole/vault-snapshot", "{'a':'b'}");
@@ -412,7 +412,7 @@ final class AdministratorIT {
 
     assertThat(vault.undo(cli, snapshot).assertExitCode(3).output())
         .contains("has changed since the plan", "was not changed")
-        .doesNotContain(PauseProgress.text(Stage.PAUSING));
+        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
   }
 
   @ParameterizedTest
@@ -424,7 +424,7 @@ final class AdministratorIT {
     vault.delete("kv/metadata/" + name);
 
     assertThat(JsonPlan.of(run(command, snapshot, secret), 3).codes(secret))
-        .contains(returns ? Problem.PARTLY_WRITTEN : Problem.UNTOUCHED);
+        .contains(returns ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED);
     assertThat(vault.has("kv/data/" + name)).isEqualTo(returns);
   }
 

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -90,7 +90,7 @@ final class ExactIdsIT {
         group);
   }
 
-  private static void assertRefersTo(List<Note> notes, Problem problem, String path) {
+  private static void assertRefersTo(List<Note> notes, ItemProblem problem, String path) {
     assertThat(notes)
         .filteredOn(note -> note.is(problem))
         .flatMap(Note::paths)
@@ -114,12 +114,12 @@ final class ExactIdsIT {
     assertRefersTo(
         JsonPlan.of(vault.recover(before, enforcement, "--overwrite", "--json"), 3)
             .notes(enforcement),
-        Problem.BREAKS_REFERENCE,
+        ItemProblem.BREAKS_REFERENCE,
         staff);
     assertRefersTo(
         JsonPlan.of(vault.recover(before, staff, "--exact", "--overwrite", "--json"), 3)
             .notes(staff),
-        Problem.ID_IN_USE,
+        ItemProblem.ID_IN_USE,
         enforcement);
     assertThat(needsCode("ann")).isTrue();
 
@@ -221,7 +221,9 @@ final class ExactIdsIT {
 
       assertThat(incomplete.skipped(Category.NEEDS_REPAIR)).containsExactly(enforcement);
       assertRefersTo(
-          incomplete.notes(enforcement), Problem.DEAD_REFERENCE, "identity/mfa/method/" + method);
+          incomplete.notes(enforcement),
+          ItemProblem.DEAD_REFERENCE,
+          "identity/mfa/method/" + method);
     }
 
     @Test
@@ -238,7 +240,7 @@ final class ExactIdsIT {
 
     @Test
     void caComesBackWithItsIdAndItsRevocations() {
-      assertThat(plan.notices()).contains(Notice.WHOLE_MOUNTS.note());
+      assertThat(plan.notices()).contains(PlanNotice.WHOLE_MOUNTS.note());
       assertThat(vault.read("ca/config/issuers", "default")).isEqualTo(issuer);
       assertThat(vault.read("ca/cert/" + serial, "revocation_time")).isNotEqualTo("0");
     }
@@ -290,7 +292,7 @@ final class ExactIdsIT {
     assertRefersTo(
         JsonPlan.of(vault.recover(before, role, "--overwrite", "--old-credentials", "--json"), 3)
             .notes(role),
-        Problem.ID_IN_USE,
+        ItemProblem.ID_IN_USE,
         "identity/entity/name/mailer");
     assertThat(
             vault.mayRead(
@@ -348,7 +350,7 @@ final class ExactIdsIT {
 
     JsonPlan plan =
         JsonPlan.of(vault.recover(before, "sub/issuer/" + issuer, "--exact", "--json"), 3);
-    assertRefersTo(plan.notes("sub/issuer/" + issuer), Problem.REVOKED_BY_PARENT, "root/");
+    assertRefersTo(plan.notes("sub/issuer/" + issuer), ItemProblem.REVOKED_BY_PARENT, "root/");
 
     assertThat(vault.read("sub/config/issuers", "default")).isEqualTo(issuer);
     vault.write("sub/issue/web", "{'common_name':'a'}");
@@ -464,7 +466,7 @@ final class ExactIdsIT {
     @Test
     void mergedEntityTakesItsAliasBack() {
       assertThat(plan.fields("identity/entity/name/other"))
-          .contains(new FieldDiff.Members("aliases", List.of("auth/userpass/merged"), List.of()));
+          .contains(new FieldDiff.Elements("aliases", List.of("auth/userpass/merged"), List.of()));
       assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
       assertThat(vault.id("entity", "other")).isEqualTo(other);
     }
@@ -473,7 +475,7 @@ final class ExactIdsIT {
     void exportableGoesOffOnlyInAPause() {
       JsonPlan online = JsonPlan.of(planWithoutPause, 3);
 
-      assertThat(online.notes(KEY)).contains(Problem.NEEDS_EXACT.note("exportable"));
+      assertThat(online.notes(KEY)).contains(ItemProblem.NEEDS_EXACT.note("exportable"));
       assertThat(online.fields(KEY)).map(FieldDiff::name).doesNotContain("exportable");
       assertThat(vault.read(KEY, "exportable")).isEqualTo("false");
     }
@@ -650,7 +652,7 @@ final class ExactIdsIT {
     assertThat(plan.notes("queue/config/connection"))
         .contains(
             MergeSkipReason.KEPT_CREDENTIALS.note("password"),
-            Problem.ACCOUNT_KEPT.note("connection_uri"));
+            ItemProblem.ACCOUNT_KEPT.note("connection_uri"));
 
     assertThat(vault.diff(before))
         .containsExactly("~ queue/config/connection connection_uri, password");
@@ -669,7 +671,7 @@ final class ExactIdsIT {
             before, "identity/entity/name/max", "--exact", "--overwrite", "--dry-run", "--json");
 
     assertThat(JsonPlan.of(result, 3).codes("identity/entity/name/max"))
-        .contains(Problem.NAME_IN_USE);
+        .contains(ItemProblem.NAME_IN_USE);
   }
 
   @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -56,7 +56,7 @@ final class MissingRestrictionsIT {
 
   private static List<FullPath> namedBy(Result run) {
     return JsonPlan.of(run, 0).notices().stream()
-        .filter(note -> note.is(Notice.RESTRICTIONS_MISSING))
+        .filter(note -> note.is(PlanNotice.RESTRICTIONS_MISSING))
         .flatMap(note -> note.paths().stream())
         .toList();
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -62,7 +62,7 @@ final class PermissionsIT {
 
   private static void assertNothingIsMissing(Result result) {
     // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
-    assertThat(result.assertExitCode(0).output().replace(StageTexts.UNGUARDED, ""))
+    assertThat(result.assertExitCode(0).output().replace(StageTexts.NO_DEADLOCK_GUARD, ""))
         .doesNotContainIgnoringCase(
             "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
     vault.logIn("auth/userpass/login/ann", "{'password':'right'}");
@@ -133,7 +133,7 @@ final class PermissionsIT {
         JsonPlan.of(vault.recover(with(TYPICAL_ADMIN), snapshot, "hidden/a", "--json"), 3);
 
     assertThat(vault.read("sys/mounts").has("hidden/")).isTrue();
-    assertThat(result.codes("hidden/")).doesNotContain(Problem.UNTOUCHED);
+    assertThat(result.codes("hidden/")).doesNotContain(ItemProblem.UNTOUCHED);
   }
 
   @Test

@@ -126,9 +126,9 @@ final class PolicyHoldersIT {
   void recreatedItemShowsItsPolicies(String type) {
     assertThat(recreating.fields(pathOf(type, holdersOf(type).getFirst())))
         .containsAnyOf(
-            new FieldDiff.Members("token_policies", List.of(), List.of(type)),
-            new FieldDiff.Members("policies", List.of(), List.of(type)),
-            new FieldDiff.Members("allowed_policies", List.of(), List.of(type)),
+            new FieldDiff.Elements("token_policies", List.of(), List.of(type)),
+            new FieldDiff.Elements("policies", List.of(), List.of(type)),
+            new FieldDiff.Elements("allowed_policies", List.of(), List.of(type)),
             new FieldDiff.Value("value", "none", "other," + type));
   }
 

@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -58,7 +58,7 @@ final class PolicyRulesIT {
     String from = beforeDeletingAUser();
     policy("ops", MANUAL);
 
-    assertThat(dangers(token, from)).contains(Problem.TOKEN_POLICY_CHANGES.note("ops"));
+    assertThat(dangers(token, from)).contains(ItemProblem.TOKEN_POLICY_CHANGES.note("ops"));
   }
 
   @ParameterizedTest
@@ -73,7 +73,7 @@ final class PolicyRulesIT {
     vault.write(GROUPS + name, "{'member_entity_ids':[]}");
 
     assertThat(dangers(token, from).stream().findFirst())
-        .isEqualTo(Optional.of(Problem.TOKEN_GAINS_DENIAL.note(name)).filter(_ -> isDanger));
+        .isEqualTo(Optional.of(ItemProblem.TOKEN_GAINS_DENIAL.note(name)).filter(_ -> isDanger));
   }
 
   @ParameterizedTest
@@ -86,7 +86,7 @@ final class PolicyRulesIT {
     vault.delete(POLICIES + "limit");
 
     assertThat(dangers(token, from).stream().findFirst())
-        .isEqualTo(Optional.of(Problem.TOKEN_GAINS_DENIAL.note("limit")).filter(_ -> isDanger));
+        .isEqualTo(Optional.of(ItemProblem.TOKEN_GAINS_DENIAL.note("limit")).filter(_ -> isDanger));
   }
 
   @ParameterizedTest
@@ -99,7 +99,8 @@ final class PolicyRulesIT {
     vault.delete(POLICIES + "viewer");
 
     assertThat(dangers(token, from).stream().findFirst())
-        .isEqualTo(Optional.of(Problem.TOKEN_GAINS_DENIAL.note("viewer")).filter(_ -> isDanger));
+        .isEqualTo(
+            Optional.of(ItemProblem.TOKEN_GAINS_DENIAL.note("viewer")).filter(_ -> isDanger));
   }
 
   @ParameterizedTest
@@ -119,8 +120,8 @@ final class PolicyRulesIT {
     vault.write(GROUPS + user, "{'member_entity_ids':[]}");
 
     assertThat(dangers(token, from))
-        .filteredOn(note -> note.is(Problem.TOKEN_GAINS_DENIAL))
-        .isEqualTo(isDanger ? List.of(Problem.TOKEN_GAINS_DENIAL.note("auditor")) : List.of());
+        .filteredOn(note -> note.is(ItemProblem.TOKEN_GAINS_DENIAL))
+        .isEqualTo(isDanger ? List.of(ItemProblem.TOKEN_GAINS_DENIAL.note("auditor")) : List.of());
   }
 
   @ParameterizedTest
@@ -150,7 +151,7 @@ final class PolicyRulesIT {
     vault.delete(POLICIES + "capped");
 
     if (isDanger) {
-      assertThat(dangers(token, from)).contains(Problem.TOKEN_GAINS_DENIAL.note("capped"));
+      assertThat(dangers(token, from)).contains(ItemProblem.TOKEN_GAINS_DENIAL.note("capped"));
     } else {
       assertThat(vault.undo(vault.withToken(token), from).assertExitCode(0).output())
           .contains("has ended");
@@ -182,7 +183,7 @@ final class PolicyRulesIT {
         .contains("has ended");
 
     assertThat(vault.has(POLICIES + "no-sys")).isTrue();
-    assertThat(ClientPause.isIn(vault.read("sys/quotas/config"))).isFalse();
+    assertThat(ClientPause.showsPause(vault.read("sys/quotas/config"))).isFalse();
   }
 
   /** The policies of earlier manuals have only the rule for {@code rate-limit/*}. */
@@ -194,7 +195,7 @@ final class PolicyRulesIT {
     String from = beforeDeletingAUser();
     vault.delete(POLICIES + "not-sys");
 
-    assertThat(dangers(token, from).contains(Problem.TOKEN_GAINS_DENIAL.note("not-sys")))
+    assertThat(dangers(token, from).contains(ItemProblem.TOKEN_GAINS_DENIAL.note("not-sys")))
         .isEqualTo(Product.chosen() == Product.VAULT);
   }
 
@@ -254,14 +255,14 @@ final class PolicyRulesIT {
         Files.write(
             vault.file("paths"),
             Stream.concat(created.stream(), Stream.of(POLICIES + "edited"))
-                .map(path -> "~ " + path + RevertSelection.MARK)
+                .map(path -> "~ " + path + RevertSelection.REVERT_LINE_SUFFIX)
                 .toList());
 
     JsonPlan revert =
         JsonPlan.of(vault.undo(period[0], period[1], "--paths=" + paths, "--dry-run", "--json"), 0);
 
     assertThat(revert.notices())
-        .contains(Notice.CREATED_ACCESS_MAY_WIDEN.about(new FullPath(USERS + "erin")));
+        .contains(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(new FullPath(USERS + "erin")));
   }
 
   @Test
@@ -284,7 +285,7 @@ final class PolicyRulesIT {
     assertThat(vault.diff(period)).contains("~ " + cert + " allowed_dns_sans");
     JsonPlan json = JsonPlan.of(vault.undo(period[0], "--dry-run", "--json"), 0);
     assertThat(json.fields(cert))
-        .containsExactly(new FieldDiff.Members("allowed_dnssans", List.of("b"), List.of("a")));
+        .containsExactly(new FieldDiff.Elements("allowed_dnssans", List.of("b"), List.of("a")));
     assertThat(json.fields(oidc))
         .containsExactly(new FieldDiff.Value("max_age", "7200000000000", "3600000000000"));
   }
@@ -300,7 +301,7 @@ final class PolicyRulesIT {
   private static List<Note> dangers(String token, String from) {
     Result plan = vault.undo(vault.withToken(token), from, "--dry-run", "--json");
     assertThat(plan.out()).as(plan.err()).contains(USERS + "lost");
-    return JsonPlan.parse(plan.out()).notes(WritePlan.OWN_TOKEN.text());
+    return JsonPlan.parse(plan.out()).notes(WritePlan.OPERATOR_TOKEN_PATH.text());
   }
 
   private static String logIn(String user, String policies) {

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -114,7 +114,8 @@ final class RecoverIdentitiesIT {
     for (int run = 0; run < 2; run++) {
       JsonPlan plan = JsonPlan.of(vault.recover(snapshot, "identity/group/name/crew", "--json"), 0);
       assertThat(plan.notes("identity/group/name/crew"))
-          .contains(MergeSkipReason.LINK_LEFT_OUT.about(new FullPath("identity/entity/name/gone")));
+          .contains(
+              MergeSkipReason.LINK_LEFT_OUT.noteAbout(new FullPath("identity/entity/name/gone")));
     }
     assertThat(policiesOf("stays")).containsExactly("crew");
   }
@@ -147,7 +148,7 @@ final class RecoverIdentitiesIT {
                 snapshot, "identity/entity/name/kim", "--overwrite", "--dry-run", "--json"),
             3);
 
-    assertThat(plan.codes("identity/entity/name/kim")).contains(Problem.NAME_IN_USE);
+    assertThat(plan.codes("identity/entity/name/kim")).contains(ItemProblem.NAME_IN_USE);
     assertThat(plan.changes()).isEmpty();
   }
 
@@ -264,6 +265,6 @@ final class RecoverIdentitiesIT {
 
     assertThat(plan.skipped(Category.KEPT)).contains("identity/group/name/inner");
     assertThat(plan.fields("identity/group/name/inner"))
-        .contains(new FieldDiff.Members("parent_groups", List.of("outer"), List.of()));
+        .contains(new FieldDiff.Elements("parent_groups", List.of("outer"), List.of()));
   }
 }

@@ -180,7 +180,7 @@ final class ChangedAfterPlanIT {
 
     recover("auth/apps/role/mailer", "--dry-run", "--json");
     assertThat(JsonPlan.parse(cli.out()).notes("auth/apps/role/mailer"))
-        .contains(SideEffect.IN_MOVED_MOUNT.about(new FullPath("auth/moved/")));
+        .contains(SideEffect.IN_MOVED_MOUNT.noteAbout(new FullPath("auth/moved/")));
   }
 
   private void takeSnapshot() throws IOException {

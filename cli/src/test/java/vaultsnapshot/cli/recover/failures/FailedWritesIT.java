@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -92,7 +92,8 @@ final class FailedWritesIT {
 
     Result failed = run(connection.cli(), command, snapshot, policy, role);
 
-    assertThat(JsonPlan.of(failed, 3).codes(role)).contains(Problem.BLOCKED, Problem.UNTOUCHED);
+    assertThat(JsonPlan.of(failed, 3).codes(role))
+        .contains(ItemProblem.BLOCKED, ItemProblem.UNTOUCHED);
     assertThat(Json.texts(vault.read(role), "token_policies")).isEmpty();
     assertThat(failed.err()).contains("--exclude " + policy);
     assertThat(
@@ -155,7 +156,8 @@ final class FailedWritesIT {
     assertThat(vault.has(path)).isEqualTo(!isOpenBao);
     vault.delete(path);
     Path written =
-        Files.writeString(directory.resolve("paths"), "~ " + policy + RevertSelection.MARK + "\n");
+        Files.writeString(
+            directory.resolve("paths"), "~ " + policy + RevertSelection.REVERT_LINE_SUFFIX + "\n");
     assertThat(
             new TestCommandLine(variables)
                 .run(vault.keys(), "undo", snapshot, "--paths", written.toString(), "--dry-run"))
@@ -187,7 +189,7 @@ final class FailedWritesIT {
     JsonPlan result = JsonPlan.of(run(connection.cli(), command, snapshot, "kv/" + name), 3);
 
     assertThat(result.codes("kv/" + name))
-        .contains(hasValue ? Problem.PARTLY_WRITTEN : Problem.UNTOUCHED);
+        .contains(hasValue ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED);
     assertThat(vault.has("kv/data/" + name)).isEqualTo(hasValue);
     assertThat(vault.has("kv/data/" + name + "?version=1")).isTrue();
   }
@@ -196,7 +198,7 @@ final class FailedWritesIT {
   @ParameterizedTest
   @CsvSource({"true, 3, PARTLY_WRITTEN", "true, 1000, STATE_UNKNOWN", "false, 1000, STATE_UNKNOWN"})
   void laggingStandbyNeverMakesAWrittenItemUntouched(
-      boolean isValueDenied, int staleReads, Problem state) {
+      boolean isValueDenied, int staleReads, ItemProblem state) {
     vault.write("kv/data/" + name, "{'data':{'a':1}}");
     String snapshot = vault.snapshot();
     vault.write("kv/data/" + name, "{'data':{'a':2}}");
@@ -236,7 +238,7 @@ final class FailedWritesIT {
     assertThat(
             JsonPlan.of(run(connection.cli(), "recover", snapshot, name + "/"), 3)
                 .codes(name + "/roles/web"))
-        .contains(Problem.BLOCKED);
+        .contains(ItemProblem.BLOCKED);
     assertThat(vault.has(name + "/roles/web")).isFalse();
   }
 
@@ -279,7 +281,7 @@ final class FailedWritesIT {
 
     Result failed = run(connection.cli(), "recover", snapshot, entity);
 
-    assertThat(JsonPlan.of(failed, 3).codes(entity)).contains(Problem.PARTLY_WRITTEN);
+    assertThat(JsonPlan.of(failed, 3).codes(entity)).contains(ItemProblem.PARTLY_WRITTEN);
     assertThat(failed.err())
         .containsSubsequence(
             "vault delete identity/entity/id/" + vault.id("entity", name),
@@ -321,9 +323,10 @@ final class FailedWritesIT {
     JsonPlan result =
         JsonPlan.of(run(vault.withToken(token), command, snapshot, own, policy + "z", role), 3);
 
-    assertThat(result.notices()).contains(Notice.AFFECTS_OWN_TOKEN.about(new FullPath(own)));
+    assertThat(result.notices())
+        .contains(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(new FullPath(own)));
     assertThat(result.written()).containsExactly(role, policy + "z");
-    assertThat(result.codes(own)).contains(Problem.STATE_UNKNOWN);
+    assertThat(result.codes(own)).contains(ItemProblem.STATE_UNKNOWN);
     assertThat(vault.diff(snapshot)).isEmpty();
   }
 
@@ -340,7 +343,7 @@ final class FailedWritesIT {
             run(vault.withToken(logIn(name)), command, snapshot, "identity/entity/name/" + name),
             3);
 
-    assertThat(result.codes("auth/token/lookup-self")).contains(Problem.TOKEN_LOSES_ENTITY);
+    assertThat(result.codes("auth/token/lookup-self")).contains(ItemProblem.TOKEN_LOSES_ENTITY);
     assertThat(vault.read("identity/entity/name/" + name, "disabled")).isEqualTo("false");
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -157,8 +157,8 @@ final class SafeAdviceIT {
     Result result = repair(command, snapshot, "kv/" + name);
 
     assertThat(JsonPlan.of(result, 3).codes("kv/" + name))
-        .contains(Problem.STATE_UNKNOWN)
-        .doesNotContain(Problem.UNTOUCHED);
+        .contains(ItemProblem.STATE_UNKNOWN)
+        .doesNotContain(ItemProblem.UNTOUCHED);
     assertThat(result.err()).contains("may still arrive").doesNotContain("may have overwritten");
     assertThat(revertFile()).contains("kv/" + name + " (version 2)");
   }
@@ -192,8 +192,8 @@ final class SafeAdviceIT {
     Result result = repair(command, snapshot, "kv/" + name);
 
     assertThat(JsonPlan.of(result, 3).codes("kv/" + name))
-        .contains(Problem.STATE_UNKNOWN)
-        .doesNotContain(Problem.PARTLY_WRITTEN, Problem.RETRY_WITH_OVERWRITE);
+        .contains(ItemProblem.STATE_UNKNOWN)
+        .doesNotContain(ItemProblem.PARTLY_WRITTEN, ItemProblem.RETRY_WITH_OVERWRITE);
     assertThat(result.err()).contains("Another version was written").doesNotContain("conflict");
     assertThat(get(data)).isEqualTo("colleague");
   }

@@ -169,7 +169,8 @@ final class EachFieldIT {
     Result result =
         vault.run(new TestCommandLine(vault.variables()), List.of(), "diff", snapshot, "--json");
     Map<String, JsonObject> changes = new TreeMap<>();
-    for (JsonObject change : Json.objects(Json.object(result.out()).orElseThrow(), "changes")) {
+    for (JsonObject change :
+        Json.objects(Json.parseObject(result.out()).orElseThrow(), "changes")) {
       if (!change.get("kind").getAsString().equals("added")) {
         changes.put(change.get("path").getAsString(), change);
       }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -100,7 +100,7 @@ final class ExternalKeysIT {
 
     assertThat(
             JsonPlan.of(vault.recover(before, mount + "/", "--json"), 3).codes(mount + "/keys/app"))
-        .contains(Problem.DIFFERENT_KEY);
+        .contains(ItemProblem.DIFFERENT_KEY);
   }
 
   @Test

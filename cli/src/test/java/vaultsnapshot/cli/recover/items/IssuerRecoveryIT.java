@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
 
@@ -50,7 +50,7 @@ final class IssuerRecoveryIT {
     String plan = vault.file("plan.json").toString();
     vault.undo(before, "--out", plan).assertExitCode(0);
     vault
-        .undoUntil(text -> text.contains(PauseProgress.text(Stage.APPLYING)), "--plan", plan)
+        .undoUntil(text -> text.contains(PauseProgress.text(RestoreStage.APPLYING)), "--plan", plan)
         .assertExitCode(3);
 
     vault.undo("--plan", plan).assertExitCode(0);

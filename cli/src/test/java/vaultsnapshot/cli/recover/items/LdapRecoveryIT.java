@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -147,7 +147,7 @@ final class LdapRecoveryIT {
     JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 3);
 
     assertThat(plan.notes("taken/library/team/pool"))
-        .contains(Problem.LIBRARY_ACCOUNT_TAKEN.about(new FullPath("taken/library/other")));
+        .contains(ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(new FullPath("taken/library/other")));
     assertThat(vault.has("taken/library/team/pool")).isFalse();
   }
 

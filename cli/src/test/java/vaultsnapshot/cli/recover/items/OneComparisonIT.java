@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -109,7 +109,7 @@ final class OneComparisonIT {
     Path line = Files.writeString(vault.file("moved.txt"), "~ apps/  path apps/ -> moved/");
 
     Result refused = vault.recover(before, "--paths", line.toString(), "--overwrite", "--json");
-    assertThat(JsonPlan.of(refused, 3).codes("apps/")).contains(Problem.MOUNT_PATH_TAKEN);
+    assertThat(JsonPlan.of(refused, 3).codes("apps/")).contains(ItemProblem.MOUNT_PATH_TAKEN);
     vault.delete("sys/mounts/apps");
     vault.recover(before, "--paths", line.toString(), "--overwrite").assertExitCode(0);
 
@@ -185,13 +185,13 @@ final class OneComparisonIT {
     JsonPlan plan = JsonPlan.of(vault.recover(before, "identity/", "--json"), 0);
     assertThat(plan.notes("identity/entity/name/ann"))
         .contains(SideEffect.JOINS_GROUPS.note("team"));
-    assertThat(plan.notices()).contains(Notice.EXACT_KEEPS_IDS.note());
+    assertThat(plan.notices()).contains(PlanNotice.EXACT_KEEPS_IDS.note());
 
     assertThat(Json.texts(vault.read("identity/group/name/team"), "member_entity_ids"))
         .containsExactly(vault.id("entity", "ann"));
     assertThat(vault.diff(before)).contains("~ identity/entity/name/ann created again");
     JsonPlan repeated = JsonPlan.of(vault.recover(before, "identity/", "--overwrite", "--json"), 0);
-    assertThat(repeated.codes("identity/entity/name/ann")).contains(Omission.ID_OF_COPY);
+    assertThat(repeated.codes("identity/entity/name/ann")).contains(IntendedOmission.ID_OF_COPY);
     assertThat(repeated.changes()).isEmpty();
   }
 
@@ -208,7 +208,7 @@ final class OneComparisonIT {
         .containsExactly("~ sys/mounts/upgraded/tune version 1 -> 2", "~ upgraded/changed data");
     Result refused = vault.recover(before, "sys/mounts/upgraded/tune", "--overwrite", "--json");
     assertThat(JsonPlan.of(refused, 3).codes("sys/mounts/upgraded/tune"))
-        .contains(Problem.MOUNT_TYPE_CHANGED);
+        .contains(ItemProblem.MOUNT_TYPE_CHANGED);
   }
 
   @Test

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.clients.WritingClient;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -173,15 +173,15 @@ final class RecoverDamageIT {
     assertThat(plan.notes(mailer)).contains(SideEffect.WITH_SECRET_IDS.note(3));
     assertThat(plan.skipped(Category.KEPT)).containsExactly("auth/approle/role/web");
     assertThat(plan.skipped(Category.FAILED)).hasSize(4);
-    assertThat(plan.codes("transit/keys/again")).contains(Problem.DIFFERENT_KEY);
-    assertThat(plan.codes("auth/userpass/users/judy")).contains(Problem.NEEDS_OVERWRITE);
+    assertThat(plan.codes("transit/keys/again")).contains(ItemProblem.DIFFERENT_KEY);
+    assertThat(plan.codes("auth/userpass/users/judy")).contains(ItemProblem.NEEDS_OVERWRITE);
     assertThat(plan.codes("auth/approle/salt")).contains(MergeSkipReason.FIXED_RECORD);
     assertThat(plan.codes("sys/audit/file")).contains(MergeSkipReason.AUDIT_DEVICE);
   }
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(recovered.err()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    assertThat(recovered.err()).containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING));
     client.assertNothingIsLost(admin);
   }
 
@@ -191,7 +191,7 @@ final class RecoverDamageIT {
 
     assertThat(plan.changes().keySet())
         .flatMap(plan::notes)
-        .contains(SideEffect.MOVES_MOUNT.about(new FullPath("elsewhere/")))
+        .contains(SideEffect.MOVES_MOUNT.noteAbout(new FullPath("elsewhere/")))
         .anyMatch(note -> note.is(SideEffect.DELETES_LOGIN_ENTITY));
     assertThat(plan.codes("database/static-roles/fixed")).contains(SideEffect.ROTATES_PASSWORD);
     assertThat(plan.flagged("pause")).contains("database/static-roles/fixed");
@@ -394,7 +394,7 @@ final class RecoverDamageIT {
     @Test
     void wholeEngineAndSingleItemsShareOnePause() {
       assertThat(result.out())
-          .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
+          .containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING))
           .contains(
               "Recovered kv1/.",
               "Recovered auth/userpass/users/ivan.",

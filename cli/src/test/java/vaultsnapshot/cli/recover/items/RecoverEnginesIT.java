@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -119,7 +119,7 @@ final class RecoverEnginesIT {
             : Instant.ofEpochSecond(created.getAsLong()));
 
     assertThat(recover(key, file, "", "--json")).isEqualTo(ExitCode.FAILED);
-    assertThat(plan().codes(key)).contains(Problem.DIFFERENT_KEY);
+    assertThat(plan().codes(key)).contains(ItemProblem.DIFFERENT_KEY);
   }
 
   /** Only a key's backup can set its creation time. The mount is named after the type. */
@@ -128,7 +128,8 @@ final class RecoverEnginesIT {
         type + "/keys/other",
         Json.of("type", type, "exportable", true, "allow_plaintext_backup", true));
     byte[] exported = Base64.getDecoder().decode(api.get(type + "/backup/other").text("backup"));
-    JsonObject backup = Json.object(new String(exported, StandardCharsets.UTF_8)).orElseThrow();
+    JsonObject backup =
+        Json.parseObject(new String(exported, StandardCharsets.UTF_8)).orElseThrow();
     JsonObject policy = backup.getAsJsonObject("policy");
     policy.addProperty("exportable", false);
     policy.addProperty("allow_plaintext_backup", false);
@@ -205,7 +206,7 @@ final class RecoverEnginesIT {
     assertThat(api.get("expiry/metadata/app").text("delete_version_after")).isEqualTo("0s");
 
     recover("expiry/app", file, "--json");
-    assertThat(plan().codes("expiry/app")).contains(Omission.SCHEDULED_DELETION);
+    assertThat(plan().codes("expiry/app")).contains(IntendedOmission.SCHEDULED_DELETION);
 
     api.post("expiry/config", json("{'delete_version_after': '0s'}"));
     assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
@@ -249,7 +250,7 @@ final class RecoverEnginesIT {
     recover("shortlived/", file, "yes", "--json");
     assertThat(plan().written()).containsExactly("shortlived/app");
     assertThat(plan().skipped(Category.KEPT)).hasSize(1);
-    assertThat(plan().codes("shortlived/app")).contains(Omission.SCHEDULED_DELETION);
+    assertThat(plan().codes("shortlived/app")).contains(IntendedOmission.SCHEDULED_DELETION);
 
     assertThat(recover("shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
@@ -274,9 +275,10 @@ final class RecoverEnginesIT {
     api.post("again/issuer/root", json("{'issuer_name': 'new'}"));
     assertThat(recover("again/", file, "yes", "--json")).as(cli::err).isZero();
     assertThat(plan().written()).contains("again/issuer/root");
-    assertThat(plan().notices()).contains(Notice.WITHOUT_PKI_HISTORY.about(new FullPath("again/")));
+    assertThat(plan().notices())
+        .contains(PlanNotice.WITHOUT_PKI_HISTORY.noteAbout(new FullPath("again/")));
     assertThat(plan().codes("again/config/issuers"))
-        .contains(Omission.DIFFERS, SideEffect.SETS_DEFAULT_ISSUER);
+        .contains(IntendedOmission.DIFFERS, SideEffect.SETS_DEFAULT_ISSUER);
 
     assertThat(recover("again/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
@@ -294,7 +296,8 @@ final class RecoverEnginesIT {
     api.delete("lone/root");
     api.delete("lone/roles/web");
 
-    Note missingCa = Omission.ISSUER_NOT_RECOVERED.about(new FullPath("lone/issuer/root"));
+    Note missingCa =
+        IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("lone/issuer/root"));
     recover("lone/", file, "no", "--exclude", "lone/issuer/root", "--json");
     assertThat(plan().notes("lone/roles/web")).contains(missingCa);
 
@@ -341,7 +344,8 @@ final class RecoverEnginesIT {
         .isZero();
 
     assertThat(List.of("gaps/config/acme", "identity/mfa/method/", "identity/oidc/key/"))
-        .allSatisfy(path -> assertThat(plan().codes(path)).containsExactly(Omission.UNCOMPARED));
+        .allSatisfy(
+            path -> assertThat(plan().codes(path)).containsExactly(IntendedOmission.UNCOMPARED));
     assertThat(plan().changes()).containsEntry("gaps/config/issuers", "create");
     assertThat(plan().flagged("pause")).isEmpty();
     assertThat(api.list("sys/policies/password")).contains("gaps");
@@ -366,7 +370,7 @@ final class RecoverEnginesIT {
         file,
         "--json");
 
-    assertThat(plan().codes("identity/mfa/method/")).containsExactly(Omission.UNCOMPARED);
+    assertThat(plan().codes("identity/mfa/method/")).containsExactly(IntendedOmission.UNCOMPARED);
     assertThat(cli.out()).doesNotContain("identity/oidc/key/");
   }
 
@@ -437,7 +441,7 @@ final class RecoverEnginesIT {
     assertThat(recover("acme/", file, "", "--exact", "--json")).isEqualTo(ExitCode.FAILED);
     assertThat(plan().codes("acme/acme/future")).contains(MergeSkipReason.FIXED_RECORD);
     assertThat(recover("acme/acme/", file, "", "--json")).isEqualTo(ExitCode.FAILED);
-    assertThat(plan().codes("acme/acme/")).contains(Problem.NO_SINGLE_ITEMS);
+    assertThat(plan().codes("acme/acme/")).contains(ItemProblem.NO_SINGLE_ITEMS);
   }
 
   @Test
@@ -487,10 +491,11 @@ final class RecoverEnginesIT {
                 answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file, "--json"))
         .isEqualTo(ExitCode.FAILED);
 
-    assertThat(plan().notes("absent/app/")).contains(Problem.ONLY_DELETED_SECRETS.note(1));
+    assertThat(plan().notes("absent/app/")).contains(ItemProblem.ONLY_DELETED_SECRETS.note(1));
     assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
     assertThat(plan().written()).hasSize(2);
-    assertThat(plan().notices()).contains(Notice.WITHOUT_KV_HISTORY.about(new FullPath("wanted/")));
+    assertThat(plan().notices())
+        .contains(PlanNotice.WITHOUT_KV_HISTORY.noteAbout(new FullPath("wanted/")));
   }
 
   @Test
@@ -562,10 +567,10 @@ final class RecoverEnginesIT {
     assertThat(recover("pki", file, "yes", "--json")).isZero();
     assertThat(plan().notices())
         .contains(
-            Notice.ENABLES_ENGINE.about(
+            PlanNotice.ENABLES_ENGINE.noteAbout(
                 new FullPath("pki/"),
                 "vault secrets enable -path=pki -max-lease-ttl=315360000s pki"),
-            Notice.WITHOUT_PKI_HISTORY.about(new FullPath("pki/")));
+            PlanNotice.WITHOUT_PKI_HISTORY.noteAbout(new FullPath("pki/")));
     assertThat(plan().changes())
         .containsEntry("pki/issuer/new", "create")
         .containsEntry("pki/issuer/old", "create");
@@ -866,7 +871,7 @@ final class RecoverEnginesIT {
 
     recover("single/app", file, "yes", "--json");
 
-    assertThat(plan().codes("single/app")).contains(Problem.NEEDS_OVERWRITE);
+    assertThat(plan().codes("single/app")).contains(ItemProblem.NEEDS_OVERWRITE);
   }
 
   @Test

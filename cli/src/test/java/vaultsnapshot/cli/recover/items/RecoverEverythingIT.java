@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.clients.WritingClient;
@@ -68,7 +68,7 @@ final class RecoverEverythingIT {
       assertThat(result.err().lines())
           .map(String::strip)
           // The autopilot of a test's Vault is idle.
-          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.UNGUARDED))
+          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.NO_DEADLOCK_GUARD))
           .allMatch(line ->
               line.matches(
                   "Reading .*|Writing: .*|Needs manual repair \\(1\\)|! database/"
@@ -115,9 +115,9 @@ final class RecoverEverythingIT {
     assertThat(plan.changes()).containsEntry("kv2/without-versions", "create");
     assertThat(plan.notices())
         .contains(
-            Notice.WITHOUT_KV_HISTORY.about(new FullPath("kv2/")),
-            Notice.WITHOUT_PKI_HISTORY.about(new FullPath("pki/")),
-            Notice.WITHOUT_WRAPPING_KEY.about(new FullPath("transit/")));
+            PlanNotice.WITHOUT_KV_HISTORY.noteAbout(new FullPath("kv2/")),
+            PlanNotice.WITHOUT_PKI_HISTORY.noteAbout(new FullPath("pki/")),
+            PlanNotice.WITHOUT_WRAPPING_KEY.noteAbout(new FullPath("transit/")));
     assertThat(result.err()).contains("Recovered");
     assertThat(everything.differences(vault.admin(), paths))
         .filteredOn(difference ->

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -112,7 +112,8 @@ final class CommonIncidentsIT {
     put("line2", "rotated");
     Path lines = Files.writeString(vault.file("lines"), "- kv/line1\n~ kv/line2\n");
 
-    assertThat(recover(3, "--paths " + lines).codes("kv/line2")).contains(Problem.NEEDS_OVERWRITE);
+    assertThat(recover(3, "--paths " + lines).codes("kv/line2"))
+        .contains(ItemProblem.NEEDS_OVERWRITE);
     assertThat(state("line1")).isEqualTo("old, version 1");
     assertThat(state("line2")).isEqualTo("rotated, version 2");
     assertThat(recover(0, "--overwrite --paths " + lines).written()).containsExactly("kv/line2");

@@ -249,7 +249,9 @@ final class FieldsAndVersionsIT {
   @Test
   void revertHasNoHint() throws IOException {
     String[] run = vault.around(() -> put("back/db", OLD));
-    Path paths = Files.writeString(vault.file("paths"), "~ secret/back/db" + RevertSelection.MARK);
+    Path paths =
+        Files.writeString(
+            vault.file("paths"), "~ secret/back/db" + RevertSelection.REVERT_LINE_SUFFIX);
 
     assertThat(vault.undo(run[0], run[1], "--dry-run").assertExitCode(0).output()).contains(HINT);
     assertThat(

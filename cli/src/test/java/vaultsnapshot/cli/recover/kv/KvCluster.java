@@ -67,7 +67,7 @@ final class KvCluster implements AutoCloseable {
   }
 
   static JsonObject json(String text) {
-    return Json.object(text).orElseThrow();
+    return Json.parseObject(text).orElseThrow();
   }
 
   static void write(BaoApi api, String path, String password) {

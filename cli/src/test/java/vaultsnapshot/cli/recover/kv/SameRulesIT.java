@@ -9,9 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -130,7 +130,7 @@ final class SameRulesIT {
 
     assertThat(plan.skipped(Category.OMITTED))
         .flatMap(plan::codes)
-        .contains(Omission.UNREADABLE_TUNING);
+        .contains(IntendedOmission.UNREADABLE_TUNING);
     assertThat(vault.has(engine + "/data/db")).isTrue();
   }
 
@@ -182,7 +182,7 @@ final class SameRulesIT {
             vault.recover(snapshot, "sys/quotas/rate-limit/slow", "--dry-run", "--json"), 3);
 
     assertThat(plan.notes("sys/quotas/rate-limit/slow"))
-        .contains(Problem.MOUNT_MISSING.about(new FullPath("limits/")));
+        .contains(ItemProblem.MOUNT_MISSING.noteAbout(new FullPath("limits/")));
     vault.recover(snapshot, "sys/quotas/rate-limit/slow", "limits/").assertExitCode(0);
     assertThat(vault.read("sys/quotas/rate-limit/slow", "path")).isEqualTo("limits/");
   }

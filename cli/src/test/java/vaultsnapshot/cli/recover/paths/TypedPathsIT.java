@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -70,8 +70,8 @@ final class TypedPathsIT {
     JsonPlan withoutRoles = plan(3, "auth/token/");
     assertThat(withoutRoles.codes("auth/token/")).isEmpty();
     assertThat(withoutRoles.codes("auth/token/roles/"))
-        .containsExactly(Problem.EMPTY_IN_SNAPSHOT, Problem.TOKENS_NEED_RESTORE);
-    assertThat(plan(3, "cubbyhole/").codes("cubbyhole/")).contains(Problem.TOKENS_NEED_RESTORE);
+        .containsExactly(ItemProblem.EMPTY_IN_SNAPSHOT, ItemProblem.TOKENS_NEED_RESTORE);
+    assertThat(plan(3, "cubbyhole/").codes("cubbyhole/")).contains(ItemProblem.TOKENS_NEED_RESTORE);
 
     vault.write("sys/auth/token/tune", "{'max_lease_ttl':'800h'}");
     vault.recover(snapshot, "auth/token/", "--overwrite").assertExitCode(0);
@@ -102,7 +102,7 @@ final class TypedPathsIT {
     String part = item + "/role-id";
 
     assertThat(plan(3, part).notes(part))
-        .containsExactly(Problem.PART_OF_ITEM.about(new FullPath(item)));
+        .containsExactly(ItemProblem.PART_OF_ITEM.noteAbout(new FullPath(item)));
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -79,7 +79,7 @@ final class BalancedPauseIT {
               client.post(
                   mount + "/config", Json.of("oidc_discovery_url", issuer.address().toString())));
       once(
-          Stage.SENDING,
+          RestoreStage.SENDING,
           () -> {
             Thread.ofPlatform().start(write);
             isRunning.orTimeout(1, TimeUnit.MINUTES).join();
@@ -91,8 +91,8 @@ final class BalancedPauseIT {
                   "idle connections", Duration.ofMinutes(1), () -> Instant.now().isAfter(idle));
             }
           });
-      once(Stage.REPEATING, () -> mayEnd.complete(true));
-      once(Stage.APPLYING, () -> mayEnd.complete(true));
+      once(RestoreStage.REPEATING, () -> mayEnd.complete(true));
+      once(RestoreStage.APPLYING, () -> mayEnd.complete(true));
 
       operator.recover(cli, snapshot, role).assertExitCode(0);
 
@@ -110,7 +110,7 @@ final class BalancedPauseIT {
             "sys/quotas/rate-limit/uploads",
             Json.of("path", "sys/storage/raft/snapshot", "rate", 1, "interval", "5s"));
     once(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> production.admin().withToken("").statusOf("sys/storage/raft/snapshot"));
 
     Result result = operator.run(cli, List.of(), "restore", snapshot, "--confirm=127.0.0.1");
@@ -156,7 +156,7 @@ final class BalancedPauseIT {
     void nothingIsRestoredEvenIfWritesMayBeLost() {
       LocalNode first = production.cluster().leader();
       once(
-          Stage.SENDING,
+          RestoreStage.SENDING,
           () -> {
             production.admin().fromAddress(101).post("sys/step-down");
             Waiting.until(
@@ -174,7 +174,7 @@ final class BalancedPauseIT {
     }
   }
 
-  private void once(Stage stage, Runnable action) {
+  private void once(RestoreStage stage, Runnable action) {
     AtomicBoolean hasRun = new AtomicBoolean();
     cli.when(
         stage,

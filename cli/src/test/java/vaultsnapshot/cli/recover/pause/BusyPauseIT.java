@@ -17,7 +17,7 @@ import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.clients.VaultAgent;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -84,16 +84,16 @@ final class BusyPauseIT {
     String template = "{{ with secret \"secret/app\" }}{{ .Data.password }}{{ end }}";
     try (VaultAgent agent = new VaultAgent(vault.cluster(), role, template)) {
       agent.awaitRendered("old");
-      cli.when(Stage.SENDING, BusyPauseIT::awaitExpiry);
+      cli.when(RestoreStage.SENDING, BusyPauseIT::awaitExpiry);
 
       String printed = vault.recover(cli, snapshot, ROLE).assertExitCode(0).output();
 
       // The autopilot of this Vault is idle.
-      assertThat(printed.replace(StageTexts.UNGUARDED, ""))
+      assertThat(printed.replace(StageTexts.NO_DEADLOCK_GUARD, ""))
           .containsPattern(
               "can't be renewed during the downtime: \\d+\n  \\d+ issued by auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
-          .doesNotContain("Warning", PauseProgress.text(Stage.REPEATING));
+          .doesNotContain("Warning", PauseProgress.text(RestoreStage.REPEATING));
       assertThat(vault.has(ROLE)).isTrue();
       vault.write("secret/app", "{'password':'new','ttl':'2s'}");
       agent.awaitRendered("new");
@@ -106,13 +106,13 @@ final class BusyPauseIT {
     BaoApi admin = vault.admin();
     BaoApi standby = api(vault.cluster().standbys().getFirst());
     cli.when(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           standby.fromAddress(2).post("secret/late", Json.of("a", 1));
           admin.fromAddress(3).post("auth/userpass/login/ann", Json.of("password", "secret"));
           admin.fromAddress(4).get(DynamicUsers.PATH);
         });
-    cli.when(Stage.REPEATING, () -> Thread.currentThread().interrupt());
+    cli.when(RestoreStage.REPEATING, () -> Thread.currentThread().interrupt());
 
     assertThat(vault.recover(cli, snapshot, ROLE).exitCode()).isNotZero();
 
@@ -132,7 +132,7 @@ final class BusyPauseIT {
                 .output())
         .contains(
             "Tokens or leases expire constantly", "'read'", "sys/metrics", "--allow-lost-writes")
-        .doesNotContain(PauseProgress.text(Stage.PAUSING));
+        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
   }
 
   @Test
@@ -159,7 +159,7 @@ final class BusyPauseIT {
         vault.cluster().nodes().stream().map(node -> api(node).fromAddress(5)).toList();
     TestCommandLine pausing = withoutMetrics();
     pausing.when(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           assertThat(vault.read("sys/quotas/rate-limit/own", "block_interval")).isEqualTo("86400");
           awaitStatus(clients, 429);

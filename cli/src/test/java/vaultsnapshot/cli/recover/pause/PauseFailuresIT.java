@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.servers.Waiting;
@@ -79,7 +79,7 @@ final class PauseFailuresIT {
     @Test
     void interruptionLeavesTheStandbysBehind() {
       cli = commandLine(cluster, cluster.leader().address().toString());
-      cli.when(Stage.APPLYING, () -> Thread.currentThread().interrupt());
+      cli.when(RestoreStage.APPLYING, () -> Thread.currentThread().interrupt());
 
       assertThat(recover(cluster)).isNotZero();
 
@@ -93,7 +93,7 @@ final class PauseFailuresIT {
     void standbyMissesTheEndOfThePause() {
       LocalNode standby = cluster.standbys().getFirst();
       cli = commandLine(cluster, cluster.leader().address().toString());
-      cli.when(Stage.SENDING, standby::freeze);
+      cli.when(RestoreStage.SENDING, standby::freeze);
 
       assertThat(recover(cluster)).as(cli::err).isZero();
 
@@ -123,7 +123,7 @@ final class PauseFailuresIT {
     void leaderDiesWithTheSnapshot() {
       LocalNode leader = cluster.leader();
       cli = commandLine(cluster, cluster.vaultAddress());
-      cli.when(Stage.APPLYING, leader::kill);
+      cli.when(RestoreStage.APPLYING, leader::kill);
 
       int exitCode = recover(cluster);
 
@@ -160,13 +160,15 @@ final class PauseFailuresIT {
       Files.move(logs, folder.resolve("moved"));
       Files.createFile(logs);
       cli = commandLine(cluster, cluster.vaultAddress());
-      cli.when(Stage.WAITING_FOR_NODE, () -> Thread.currentThread().interrupt());
+      cli.when(RestoreStage.WAITING_FOR_NODE, () -> Thread.currentThread().interrupt());
 
       assertThat(recover(cluster)).isEqualTo(ExitCode.FAILED);
 
       assertThat(cli.out())
-          .containsSubsequence("sys/audit/file/ (" + log + ")", StageTexts.stage(Stage.PAUSING));
-      assertThat(cli.out()).containsOnlyOnce(StageTexts.stage(Stage.WAITING_FOR_NODE));
+          .containsSubsequence(
+              "sys/audit/file/ (" + log + ")", StageTexts.describeStage(RestoreStage.PAUSING));
+      assertThat(cli.out())
+          .containsOnlyOnce(StageTexts.describeStage(RestoreStage.WAITING_FOR_NODE));
       assertThat(cli.err()).contains("vault-snapshot end-pause");
       assertThat(cli.err().lines().toList().getLast()).contains("audit device");
     }

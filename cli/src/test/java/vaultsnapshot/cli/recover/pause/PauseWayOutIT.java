@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -215,7 +215,7 @@ final class PauseWayOutIT {
     BaoApi admin = vault.admin();
     AtomicBoolean isWritten = new AtomicBoolean();
     cli.when(
-        Stage.SENDING,
+        RestoreStage.SENDING,
         () -> {
           if (!isWritten.getAndSet(true)) {
             admin.post(path, json(body));
@@ -266,7 +266,7 @@ final class PauseWayOutIT {
     JsonPlan refused =
         JsonPlan.of(vault.recover(before, "sys/quotas/", "--overwrite", "--json"), 3);
     assertThat(refused.notes(LIMITS + "/moved"))
-        .contains(Problem.QUOTA_MOUNT_MOVED.about(new FullPath("first/")));
+        .contains(ItemProblem.QUOTA_MOUNT_MOVED.noteAbout(new FullPath("first/")));
     assertThat(vault.admin().list(LIMITS)).containsExactly("tokens");
 
     vault.write(LIMITS + "/moved", "{'rate':999,'path':'second/'}");

@@ -35,9 +35,9 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.clients.WritingClient;
 import vaultsnapshot.support.commands.CommandLineProcess;
@@ -119,13 +119,16 @@ final class RecoverWholeIT {
   @Test
   @Tag("both-products")
   void writeThatPassesThePauseIsKeptAndTheBackupHasNoPause() {
-    cli.when(Stage.SENDING, () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
+    cli.when(
+        RestoreStage.SENDING, () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
 
     assertThat(recover()).as(cli::err).isZero();
 
     assertThat(cli.out())
         .containsSubsequence(
-            "+ auth/userpass/", PauseProgress.text(Stage.REPEATING), "Recovered auth/userpass/.");
+            "+ auth/userpass/",
+            PauseProgress.text(RestoreStage.REPEATING),
+            "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");
     assertOwnLimits();
@@ -137,7 +140,8 @@ final class RecoverWholeIT {
 
   @Test
   void writesAreOnlyLostOnRequest() {
-    cli.when(Stage.SENDING, () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
+    cli.when(
+        RestoreStage.SENDING, () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
 
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("was not changed", "--allow-lost-writes");
@@ -152,7 +156,7 @@ final class RecoverWholeIT {
 
   @Test
   void interruptionEndsThePause() {
-    cli.when(Stage.SENDING, () -> Thread.currentThread().interrupt());
+    cli.when(RestoreStage.SENDING, () -> Thread.currentThread().interrupt());
 
     assertThat(recover()).isNotZero();
 
@@ -164,9 +168,9 @@ final class RecoverWholeIT {
   @Test
   void pauseEndsWhenTheConnectionIsBack() {
     LocalNode node = cluster.leader();
-    cli.when(Stage.SENDING, node::kill);
+    cli.when(RestoreStage.SENDING, node::kill);
     cli.when(
-        Stage.WAITING_FOR_NODE,
+        RestoreStage.WAITING_FOR_NODE,
         () -> {
           if (!node.isRunning()) {
             cluster.startNode(node);
@@ -203,7 +207,7 @@ final class RecoverWholeIT {
     FutureTask<BaoAnswer> write =
         new FutureTask<>(() -> api.post("auth/jwt/config", Json.of("oidc_discovery_url", address)));
     cli.when(
-        Stage.PAUSING,
+        RestoreStage.PAUSING,
         () -> {
           Thread.ofPlatform().start(write);
           Waiting.until("the slow request", Duration.ofMinutes(1), () -> asked.getCount() == 0);
@@ -437,9 +441,11 @@ final class RecoverWholeIT {
         .isEqualTo(ExitCode.USAGE);
 
     JsonPlan plan = JsonPlan.parse(cli.out());
-    assertThat(plan.notices()).contains(Notice.WHOLE_MOUNTS.note());
+    assertThat(plan.notices()).contains(PlanNotice.WHOLE_MOUNTS.note());
     assertThat(plan.flagged("pause")).containsExactly("auth/userpass/");
-    assertThat(cli.err()).contains("--confirm").doesNotContain(PauseProgress.text(Stage.PAUSING));
+    assertThat(cli.err())
+        .contains("--confirm")
+        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
   }
 
   @Test

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -78,7 +78,7 @@ final class ApprovedPlanIT {
   }
 
   private void edit(Consumer<JsonObject> change) throws IOException {
-    JsonObject plan = Json.object(Files.readString(file)).orElseThrow();
+    JsonObject plan = Json.parseObject(Files.readString(file)).orElseThrow();
     change.accept(plan);
     Files.writeString(file, plan.toString());
   }
@@ -134,7 +134,7 @@ final class ApprovedPlanIT {
     JsonPlan result = JsonPlan.of(apply(vault.withToken(token), "recover"), evicts ? 3 : 0);
     assertThat(result.status()).isEqualTo(evicts ? "out-of-date" : "complete");
     assertThat(result.codes(name + "/a"))
-        .contains(evicts ? SideEffect.EVICTS_VERSIONS : Omission.UNREADABLE_LIMITS);
+        .contains(evicts ? SideEffect.EVICTS_VERSIONS : IntendedOmission.UNREADABLE_LIMITS);
   }
 
   @ParameterizedTest
@@ -270,7 +270,7 @@ final class ApprovedPlanIT {
     try (FaultyConnection connection = new FaultyConnection(vault)) {
       connection.failOnce((name + "/data/a")::equals, FaultyConnection.Fault.UNAVAILABLE);
       assertThat(JsonPlan.of(apply(connection.cli(), command), 3).codes(name + "/a"))
-          .contains(Problem.PARTLY_WRITTEN);
+          .contains(ItemProblem.PARTLY_WRITTEN);
     }
 
     assertThat(apply(command, 0).written()).containsExactly(name + "/a");

@@ -56,7 +56,7 @@ final class PlanReviewIT {
     String snapshot = vault.snapshot();
     Buckets.put(
         variables,
-        "prod/" + SnapshotName.stamp(Instant.now().minusSeconds(60)) + ".snap",
+        "prod/" + SnapshotName.formatTime(Instant.now().minusSeconds(60)) + ".snap",
         Path.of(snapshot));
     put("early", "rotated");
     vault.delete("auth/userpass/users/ken");

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -73,7 +73,7 @@ final class ReleasedPlansIT {
   }
 
   private static JsonObject read(String name) throws IOException {
-    return Json.object(Files.readString(FIXTURES.resolve(name + ".json"))).orElseThrow();
+    return Json.parseObject(Files.readString(FIXTURES.resolve(name + ".json"))).orElseThrow();
   }
 
   private static JsonPlan apply(String name, String option) throws IOException {
@@ -165,7 +165,7 @@ final class ReleasedPlansIT {
       JsonObject plan = read("access/" + name);
       new JsonPlan(plan).change(path).getAsJsonArray(list).remove(0);
 
-      assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
+      assertThat(dryRun(plan, 3).codes(path)).contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @ParameterizedTest
@@ -176,7 +176,8 @@ final class ReleasedPlansIT {
       JsonObject field = json("{'name':'unregistered_user_policies',%s}", claim);
       new JsonPlan(plan).change("auth/radius/config").getAsJsonArray("fields").set(0, field);
 
-      assertThat(dryRun(plan, 3).codes("auth/radius/config")).contains(Problem.CHANGED_SINCE_SAVED);
+      assertThat(dryRun(plan, 3).codes("auth/radius/config"))
+          .contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @Test
@@ -200,7 +201,7 @@ final class ReleasedPlansIT {
       String snapshot = FIXTURES.resolve("access/before.snap").toString();
       int exitCode = cli.run(clusterKeys.unsealKeys(), "undo", snapshot, "--out=" + file);
       assertThat(exitCode).as(cli.err()).isZero();
-      return Json.object(Files.readString(file)).orElseThrow();
+      return Json.parseObject(Files.readString(file)).orElseThrow();
     }
 
     @Test
@@ -209,11 +210,11 @@ final class ReleasedPlansIT {
 
       assertThat(plan.fields("auth/radius/config"))
           .containsExactly(
-              new FieldDiff.Members(
+              new FieldDiff.Elements(
                   "unregistered_user_policies", List.of("guest"), List.of("admin")));
       assertThat(plan.fields("auth/unset/config"))
           .containsExactly(
-              new FieldDiff.Members("unregistered_user_policies", List.of(), List.of("admin")));
+              new FieldDiff.Elements("unregistered_user_policies", List.of(), List.of("admin")));
     }
 
     @ParameterizedTest
@@ -223,7 +224,7 @@ final class ReleasedPlansIT {
       JsonObject older = new JsonPlan(read("access/undo-0.14")).change(path);
       new JsonPlan(plan).change(path).add("fields", older.get("fields"));
 
-      assertThat(dryRun(plan, 3).codes(path)).contains(Problem.CHANGED_SINCE_SAVED);
+      assertThat(dryRun(plan, 3).codes(path)).contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @Test
@@ -234,7 +235,7 @@ final class ReleasedPlansIT {
       JsonPlan refused = dryRun(plan, 3);
 
       assertThat(new JsonPlan(plan).changes().keySet())
-          .allMatch(path -> refused.codes(path).contains(Problem.CHANGED_SINCE_SAVED));
+          .allMatch(path -> refused.codes(path).contains(ItemProblem.CHANGED_SINCE_SAVED));
     }
   }
 
@@ -291,10 +292,10 @@ final class ReleasedPlansIT {
 
       for (String name : groupPlans) {
         assertThat(apply(name, "--dry-run", 3).codes("identity/group/name/swapped"))
-            .contains(Problem.CHANGED_SINCE_SAVED);
+            .contains(ItemProblem.CHANGED_SINCE_SAVED);
       }
       assertThat(apply("0.10/undo-mount", "--dry-run", 3).codes("swapped/"))
-          .contains(Problem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
+          .contains(ItemProblem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
       assertThat(apply("0.11/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
     }
 
@@ -308,7 +309,7 @@ final class ReleasedPlansIT {
       root.post("swapped/data/db", Json.of("data", Json.of("value", "later")));
 
       assertThat(apply(name, "--dry-run", 3).codes("swapped/"))
-          .contains(Problem.CHANGED_SINCE_SAVED);
+          .contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @Test

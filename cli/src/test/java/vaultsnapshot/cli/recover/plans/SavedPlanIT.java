@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -115,7 +115,7 @@ final class SavedPlanIT {
     put("db", "rotated");
 
     assertThat(JsonPlan.of(apply(vault, "undo"), 3).codes(app + "db"))
-        .contains(Problem.CHANGED_SINCE_SAVED);
+        .contains(ItemProblem.CHANGED_SINCE_SAVED);
     assertThat(get("mail")).isEqualTo("wrong");
   }
 
@@ -172,7 +172,7 @@ final class SavedPlanIT {
     vault.delete("identity/entity/name/bob");
 
     assertThat(JsonPlan.of(apply(vault, "undo"), 3).codes("identity/group/name/ops"))
-        .contains(Problem.NEEDS_UNLISTED_CHANGE);
+        .contains(ItemProblem.NEEDS_UNLISTED_CHANGE);
     assertThat(vault.has("identity/entity/name/bob")).isFalse();
   }
 
@@ -192,7 +192,7 @@ final class SavedPlanIT {
     }
 
     assertThat(JsonPlan.of(apply(vault, command), 3).codes(command + "/db"))
-        .contains(Problem.NEEDS_UNLISTED_CHANGE);
+        .contains(ItemProblem.NEEDS_UNLISTED_CHANGE);
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -100,7 +100,7 @@ final class ShownChangesIT {
         .contains("bound_service_account_names: +web", "bound_service_account_namespaces: +'*'");
     run(command, "--plan=" + file, "--dry-run").assertExitCode(0);
 
-    JsonObject plan = Json.object(Files.readString(file)).orElseThrow();
+    JsonObject plan = Json.parseObject(Files.readString(file)).orElseThrow();
     Json.objects(plan, "changes")
         .getFirst()
         .getAsJsonArray("fields")
@@ -109,7 +109,7 @@ final class ShownChangesIT {
     Files.writeString(file, plan.toString());
 
     assertThat(JsonPlan.of(run(command, "--plan=" + file, "--dry-run", "--json"), 3).codes(ROLE))
-        .contains(Problem.CHANGED_SINCE_SAVED);
+        .contains(ItemProblem.CHANGED_SINCE_SAVED);
   }
 
   @Test

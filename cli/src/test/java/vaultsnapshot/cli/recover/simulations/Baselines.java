@@ -154,7 +154,7 @@ final class Baselines {
     if (result.exitCode() == 0) {
       return Progress.COMPLETE;
     }
-    JsonPlan plan = new JsonPlan(Json.object(result.out()).orElse(Json.of()));
+    JsonPlan plan = new JsonPlan(Json.parseObject(result.out()).orElse(Json.of()));
     boolean hasFailed =
         plan.status().equals("unfinished")
             || !plan.skipped(Skip.Category.BLOCKER).isEmpty()

@@ -78,6 +78,6 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
         && (!before.containsKey(member.id()) || !before.containsKey(group.id()))
         && revert
             .notes(member.path())
-            .contains(MergeSkipReason.KEPT_IN_DENYING_GROUP.about(new FullPath(group.path())));
+            .contains(MergeSkipReason.KEPT_IN_DENYING_GROUP.noteAbout(new FullPath(group.path())));
   }
 }

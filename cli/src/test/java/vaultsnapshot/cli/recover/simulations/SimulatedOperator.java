@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -197,7 +197,7 @@ final class SimulatedOperator {
     }
     switchToRoot(hadRights ? "losing the rights" : "lacking rights");
     if (hadRights) {
-      assertThat(plan.notices()).as(story).anyMatch(note -> note.is(Notice.AFFECTS_OWN_TOKEN));
+      assertThat(plan.notices()).as(story).anyMatch(note -> note.is(PlanNotice.AFFECTS_OWN_TOKEN));
       // Without the group, only the text of a policy shows the loss, and that gets just the
       // warning.
       if (plan.changes().containsKey(GROUP) || plan.changes().containsKey(OTHER_GROUP)) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.restore.Decrypted;
-import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
+import vaultsnapshot.recovery.restore.DecryptedSnapshots;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.Provenance;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -118,12 +118,13 @@ final class DamagedRecordsIT {
   private static List<String> itemKeys(OpenSnapshot snapshot) throws IOException {
     Namespace root = snapshot.namespace("");
     KvMount kv = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
-    String saltKey = kv.storage() + "salt";
-    String salt = new String(snapshot.getAll(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
+    String saltKey = kv.dataStoragePrefix() + "salt";
+    String salt =
+        new String(snapshot.readAll(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
     List<String> keys =
         new ArrayList<>(
             List.of(
-                KvNames.of(root, kv).orElseThrow().metadataKey("app/metadata"),
+                KvPathCipher.of(root, kv).orElseThrow().metadataKey("app/metadata"),
                 KvVersions.key(kv, salt, "app/version", 1),
                 KvVersions.key(kv, salt, "app/history", 1)));
     snapshot.scan(
@@ -216,10 +217,15 @@ final class DamagedRecordsIT {
   void targetsRootTokenIsNotKeptWithoutItsLease() throws Exception {
     try (OpenSnapshot source = open(healthy);
         OpenSnapshot target = open(withBadLeases)) {
-      Decrypted data = Decrypted.both(source, target, Provenance.of(source, target));
-      OpenSnapshot kept = RestoreDamage.find(data, false).readable(data).current().orElseThrow();
+      DecryptedSnapshots decrypted =
+          DecryptedSnapshots.both(source, target, Provenance.of(source, target));
+      OpenSnapshot kept =
+          DamagedRecordsInRestore.find(decrypted, false)
+              .withoutDamagedRecords(decrypted)
+              .current()
+              .orElseThrow();
 
-      assertThat(RootTokens.in(kept)).hasSize(RootTokens.in(target).size() - 2);
+      assertThat(RootTokens.findAll(kept)).hasSize(RootTokens.findAll(target).size() - 2);
     }
   }
 
@@ -399,11 +405,12 @@ final class DamagedRecordsIT {
         OpenSnapshot target = open(healthy)) {
       Files.delete(file);
 
-      RestoreDamage damage =
-          RestoreDamage.find(Decrypted.both(source, target, Provenance.of(source, target)), false);
+      DamagedRecordsInRestore damage =
+          DamagedRecordsInRestore.find(
+              DecryptedSnapshots.both(source, target, Provenance.of(source, target)), false);
 
       damage.requireSafe(_ -> true);
-      assertThat(damage.snapshot()).isEmpty();
+      assertThat(damage.snapshotRecordCheck()).isEmpty();
       assertThat(damage.whySkipped()).isPresent();
     }
   }

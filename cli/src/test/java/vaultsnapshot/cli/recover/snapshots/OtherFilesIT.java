@@ -63,7 +63,7 @@ final class OtherFilesIT {
         .contains(file + " can't be used as a Raft snapshot. It is data encrypted with gpg.")
         .contains("\n  gpg --pinentry-mode loopback --decrypt < " + file + " > repaired.snap\n")
         .doesNotContain("damaged", "Don't restore");
-    assertThat(result.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.PROBLEM_FOUND);
   }
 
   @Test
@@ -80,10 +80,10 @@ final class OtherFilesIT {
   void scriptStillGetsItsReport() throws IOException {
     Result result = run("verify FILE --json", Files.writeString(folder.resolve("empty"), ""));
 
-    JsonObject report = Json.object(result.out()).orElseThrow();
+    JsonObject report = Json.parseObject(result.out()).orElseThrow();
     assertThat(report.get("passed").getAsBoolean()).isFalse();
     assertThat(report.get("snapshots").toString()).contains("It is an empty file.");
-    assertThat(result.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.PROBLEM_FOUND);
   }
 
   @ParameterizedTest

@@ -45,8 +45,8 @@ final class ExpiredSecretsIT {
       second = open(cluster, folder.resolve("second.snap"));
     }
     // As the commands do. The check collects the secrets' deletion times.
-    KnownDamage.inSnapshot(second);
-    KnownDamage.inSnapshot(first, second);
+    KnownDamage.findInSnapshot(second);
+    KnownDamage.findInSnapshot(first, second);
   }
 
   private static void enableWithSecrets(BaoApi api, String namespace, String name, String... ttls) {
@@ -69,8 +69,8 @@ final class ExpiredSecretsIT {
   @CsvSource({"'', a/1h a/2h b/1h b/2h", "a/, a/1h a/2h", "b/2h, b/2h"})
   void findsTheUnchangedSecretsThatExpireWithinADay(String path, String expected)
       throws IOException {
-    try (Side before = new Side(first);
-        Side after = new Side(second)) {
+    try (ComparedSnapshot before = new ComparedSnapshot(first);
+        ComparedSnapshot after = new ComparedSnapshot(second)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", path));
 
       expired.findDue(before.takenAt.plus(Duration.ofDays(1)));
@@ -87,7 +87,7 @@ final class ExpiredSecretsIT {
       throws IOException {
     Instant time = onlyKvV2.takenAt().plus(Duration.ofHours(hours));
 
-    KnownDamage.inSnapshot(onlyKvV2);
+    KnownDamage.findInSnapshot(onlyKvV2);
 
     assertThat(onlyKvV2.deletionTimes().mayHaveAnyBetween(time.minusSeconds(900), time))
         .isEqualTo(expected);

@@ -47,7 +47,9 @@ final class ExpiredSecretsTest {
     base = OpenableSnapshots.openBao();
     Namespace root = base.namespace("");
     metadataPrefix =
-        KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow().namePrefix();
+        KvMount.of(root.mountOf("secret/").orElseThrow(), root)
+            .orElseThrow()
+            .listingStoragePrefix();
   }
 
   static LongStream seeds() {
@@ -79,8 +81,8 @@ final class ExpiredSecretsTest {
       OpenSnapshot snapshot = series.get(i);
       KnownDamage damage =
           i == 0
-              ? KnownDamage.inSnapshot(snapshot)
-              : KnownDamage.inSnapshot(snapshot, series.get(i - 1));
+              ? KnownDamage.findInSnapshot(snapshot)
+              : KnownDamage.findInSnapshot(snapshot, series.get(i - 1));
       assertThat(damage.records()).isEmpty();
       Map<String, Instant> known = endsInSeries.get(i);
       for (Instant end : known.values()) {
@@ -98,10 +100,10 @@ final class ExpiredSecretsTest {
     OpenSnapshot plain = withSecret(new CraftedSnapshot(base), "a", inHours(5), inHours(1)).open();
     try (CountingArchive first = new CountingArchive(plain, folder);
         CountingArchive second = new CountingArchive(plain, folder)) {
-      OpenSnapshot checkedInFull = plain.reading(first);
-      OpenSnapshot checkedNext = plain.reading(second);
-      KnownDamage.inSnapshot(checkedInFull);
-      KnownDamage.inSnapshot(checkedNext, checkedInFull);
+      OpenSnapshot checkedInFull = plain.withArchive(first);
+      OpenSnapshot checkedNext = plain.withArchive(second);
+      KnownDamage.findInSnapshot(checkedInFull);
+      KnownDamage.findInSnapshot(checkedNext, checkedInFull);
       first.takeEntriesRead();
       second.takeEntriesRead();
 
@@ -119,7 +121,7 @@ final class ExpiredSecretsTest {
     CraftedSnapshot records = withSecret(new CraftedSnapshot(base), "a", inHours(5), inHours(1));
     OpenSnapshot unchecked = records.open();
     OpenSnapshot next = records.open();
-    KnownDamage.inSnapshot(next, unchecked);
+    KnownDamage.findInSnapshot(next, unchecked);
 
     assertThat(expired(unchecked, inHours(6))).containsExactly("a");
     assertThat(expired(next, inHours(6))).containsExactly("a");
@@ -130,7 +132,7 @@ final class ExpiredSecretsTest {
     OpenSnapshot snapshot =
         withMetadata(new CraftedSnapshot(base), "a", "\u0012\u007f".getBytes(UTF_8)).open();
 
-    assertThat(KnownDamage.inSnapshot(snapshot).records()).isEmpty();
+    assertThat(KnownDamage.findInSnapshot(snapshot).records()).isEmpty();
     assertThatThrownBy(() -> expired(snapshot, inHours(1))).isInstanceOf(ExplainedException.class);
   }
 
@@ -140,8 +142,8 @@ final class ExpiredSecretsTest {
 
   /** Returns the names of the secrets that expire by this time, if nobody changes them. */
   private static List<String> expired(OpenSnapshot snapshot, Instant until) throws IOException {
-    try (Side before = new Side(snapshot);
-        Side after = new Side(snapshot)) {
+    try (ComparedSnapshot before = new ComparedSnapshot(snapshot);
+        ComparedSnapshot after = new ComparedSnapshot(snapshot)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", "secret/"));
       expired.findDue(until);
       return expired.confirmDue().stream()

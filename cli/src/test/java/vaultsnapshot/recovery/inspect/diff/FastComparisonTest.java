@@ -73,7 +73,7 @@ final class FastComparisonTest {
       records.with(policyKey(i), policy(random));
     }
     String mount =
-        OpenableSnapshots.openBao().namespace("").mountOf("secret/").orElseThrow().folder();
+        OpenableSnapshots.openBao().namespace("").mountOf("secret/").orElseThrow().storagePrefix();
     switch (event) {
       case SHARED_DAMAGE -> damage(records, random);
       case NEW_NAMESPACE -> records.withPlain("namespaces/a/sys/policy/a", new byte[64]);
@@ -93,16 +93,18 @@ final class FastComparisonTest {
         };
     OpenSnapshot newer = edit(later, random).open();
     boolean isIntact = event == Event.NOTHING || event == Event.ROTATION;
-    assertThat(KnownDamage.inSnapshot(older).isEmpty() && KnownDamage.inSnapshot(newer).isEmpty())
+    assertThat(
+            KnownDamage.findInSnapshot(older).isEmpty()
+                && KnownDamage.findInSnapshot(newer).isEmpty())
         .isEqualTo(isIntact);
 
     try (CountingArchive first = new CountingArchive(older, folder);
         CountingArchive second = new CountingArchive(newer, folder)) {
-      assertSameResults(older, newer, older.reading(first), newer.reading(second));
-      assertSameResults(newer, older, newer.reading(second), older.reading(first));
+      assertSameResults(older, newer, older.withArchive(first), newer.withArchive(second));
+      assertSameResults(newer, older, newer.withArchive(second), older.withArchive(first));
       assertThat(first.splits()).as("passes on two threads").isPositive();
       if (isIntact) {
-        assertSkipsMostRecords(older.reading(first), newer.reading(second), second);
+        assertSkipsMostRecords(older.withArchive(first), newer.withArchive(second), second);
       }
     }
   }
@@ -115,9 +117,10 @@ final class FastComparisonTest {
     KnownDamage inTo = new KnownDamage(RecordCheck.of(plainTo).damaged(), false);
     OpenSnapshot checked = inFrom.hideIn(from);
 
-    assertThat(KnownDamage.inSnapshot(from)).isEqualTo(inFrom);
-    assertThat(KnownDamage.inSnapshot(to, checked)).isEqualTo(inTo);
-    assertThat(KnownDamage.inCluster(to, checked)).isEqualTo(new KnownDamage(inTo.records(), true));
+    assertThat(KnownDamage.findInSnapshot(from)).isEqualTo(inFrom);
+    assertThat(KnownDamage.findInSnapshot(to, checked)).isEqualTo(inTo);
+    assertThat(KnownDamage.findInCluster(to, checked))
+        .isEqualTo(new KnownDamage(inTo.records(), true));
     assertThat(SnapshotDiff.withExpiries(checked, inTo.hideIn(to), Scope.EVERYTHING))
         .isEqualTo(
             SnapshotDiff.withExpiries(
@@ -127,9 +130,9 @@ final class FastComparisonTest {
   private static void assertSkipsMostRecords(
       OpenSnapshot from, OpenSnapshot to, CountingArchive ofTo) throws IOException {
     ofTo.takeEntriesRead();
-    assertThat(KnownDamage.inSnapshot(to, from).records()).isEmpty();
+    assertThat(KnownDamage.findInSnapshot(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check a snapshot").isLessThan(POLICIES / 2);
-    assertThat(KnownDamage.inCluster(to, from).records()).isEmpty();
+    assertThat(KnownDamage.findInCluster(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check the cluster").isLessThan(POLICIES / 2);
     assertThat(SnapshotDiff.between(from, to, Scope.EVERYTHING).items()).isNotEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to compare").isLessThan(POLICIES / 2);
@@ -179,13 +182,14 @@ final class FastComparisonTest {
   /** Adds or replaces the newest encryption key, which then encrypts new records. */
   private static CraftedSnapshot withKey(OpenSnapshot snapshot, int term, Random random)
       throws IOException {
-    byte[] rootKey = Keyring.keyIn(ROOT_KEY_COPY, snapshot.content(ROOT_KEY_COPY).orElseThrow());
+    byte[] rootKey =
+        Keyring.parseKeyAndErase(ROOT_KEY_COPY, snapshot.coreContent(ROOT_KEY_COPY).orElseThrow());
     CraftedSnapshot records = new CraftedSnapshot(snapshot);
     byte[] stored = records.stored(Keyring.ENTRY);
     byte[] name = Keyring.ENTRY.getBytes(UTF_8);
     int headerBytes = 5;
     byte[] json = AesGcm.decrypt(rootKey, stored, headerBytes, name).orElseThrow();
-    JsonObject keyring = Json.object(new String(json, UTF_8)).orElseThrow();
+    JsonObject keyring = Json.parseObject(new String(json, UTF_8)).orElseThrow();
     byte[] key = new byte[32];
     random.nextBytes(key);
     keyring
@@ -195,6 +199,6 @@ final class FastComparisonTest {
     entry.write(stored, 0, headerBytes);
     entry.writeBytes(AesGcm.encrypt(rootKey, keyring.toString().getBytes(UTF_8), name));
     return new CraftedSnapshot(records.withPlain(Keyring.ENTRY, entry.toByteArray()).open())
-        .with(ROOT_KEY_COPY, snapshot.json(ROOT_KEY_COPY).orElseThrow());
+        .with(ROOT_KEY_COPY, snapshot.coreJson(ROOT_KEY_COPY).orElseThrow());
   }
 }

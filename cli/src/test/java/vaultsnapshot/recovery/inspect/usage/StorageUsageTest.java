@@ -41,7 +41,7 @@ final class StorageUsageTest {
     try (OpenSnapshot opened =
         OpenableSnapshots.sealed(out.toByteArray())
             .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()))) {
-      assertThat(StorageUsage.of(opened, scratch).folders())
+      assertThat(StorageUsage.of(opened, scratch).kvPaths())
           .filteredOn(folder -> folder.name().startsWith("secret/team-"))
           .hasSize(100)
           .allMatch(folder -> folder.entries() == 200);
@@ -52,7 +52,7 @@ final class StorageUsageTest {
   @Test
   void foldersOfSeveralEnginesAreCounted() throws IOException {
     try (OpenSnapshot opened = OpenableSnapshots.openBao()) {
-      assertThat(StorageUsage.of(opened, scratch).folders())
+      assertThat(StorageUsage.of(opened, scratch).kvPaths())
           .map(folder -> folder.name() + " " + folder.entries())
           .containsExactlyInAnyOrder(
               "upgraded/k/ 7",
@@ -74,7 +74,7 @@ final class StorageUsageTest {
             .map(key -> SyntheticSnapshot.entry(key.getBytes(StandardCharsets.UTF_8), new byte[1]))
             .toList(),
         1);
-    assertThat(StorageUsage.of(OpenableSnapshots.sealed(out.toByteArray()), scratch).parts())
+    assertThat(StorageUsage.of(OpenableSnapshots.sealed(out.toByteArray()), scratch).categories())
         .map(part -> part.name() + " " + part.entries())
         .containsExactly("leases 2");
   }
@@ -85,7 +85,7 @@ final class StorageUsageTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 32_768, 100_000})
   void versionsAreFoundInAllBatches(int count) throws IOException {
-    KvVersionFolders versions = new KvVersionFolders(scratch);
+    KvVersionPrefixes versions = new KvVersionPrefixes(scratch);
     for (int engine = 0; engine < 2; engine++) {
       Random random = new Random(count);
       SortedMap<Long, Optional<Integer>> entries = new TreeMap<>(Long::compareUnsigned);
@@ -109,7 +109,7 @@ final class StorageUsageTest {
 
   @Test
   void versionsLeaveTheMemoryBeforeTheFirstIsAskedFor() throws IOException {
-    KvVersionFolders versions = new KvVersionFolders(scratch);
+    KvVersionPrefixes versions = new KvVersionPrefixes(scratch);
     for (int i = 0; i < 100_000; i++) {
       versions.add(i, 0);
     }

@@ -34,14 +34,14 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.Decision.Action;
-import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.DataApi;
 
@@ -62,7 +62,7 @@ final class ApiStepsTest {
 
     assertThat(paths(plan, Action.ADD)).containsExactly("kv/a/3");
     assertThat(paths(plan, Action.KEEP)).containsExactly("kv/a/2");
-    assertThat(plan.findings().same()).isEqualTo(1);
+    assertThat(plan.draft().unchangedCount()).isEqualTo(1);
     assertThat(live).as("a plan changes nothing").hasSize(2);
     assertThat(run(plan))
         .isEqualTo(RunResult.of(List.of(new FullPath("kv/a/3")), List.of(), List.of()));
@@ -98,7 +98,7 @@ final class ApiStepsTest {
 
     RecoveryPlan plan = plan("kv/a", false);
 
-    assertThat(plan.writes().plan().changes()).isEmpty();
+    assertThat(plan.writePlan().plan().changes()).isEmpty();
     assertThat(plan.needsOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
@@ -173,21 +173,21 @@ final class ApiStepsTest {
             selection,
             Selection.of(List.of()),
             Optional.empty(),
-            overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of(),
+            overwrite ? Set.of(RecoveryRequest.RecoverOption.OVERWRITE) : Set.of(),
             SecretChoice.NONE);
 
-    Findings findings = new Findings(request, PathsLeftOut.NOTHING, () -> {});
-    readItems(selection, (item, compare) -> findings.compare(item, compare, selection.names(item)));
+    PlanDraft draft = new PlanDraft(request, PathsLeftOut.NOTHING, () -> {});
+    readItems(
+        selection, (item, compare) -> draft.compare(item, compare, selection.hasExactPath(item)));
     Map<String, PlannedChange> changes = new HashMap<>();
     snapshot.keySet().stream()
-        .filter(findings::writes)
+        .filter(draft::writes)
         .forEach(key ->
             changes.put(
-                key,
-                findings.differenceOf(key).asChange(new FullPath(key), Optional.empty(), false)));
+                key, draft.differenceOf(key).asChange(new FullPath(key), Optional.empty(), false)));
     ApiSteps steps = new ApiSteps();
     steps.add(
-        new ApiSteps.Source(
+        new ApiSteps.ItemGroup(
             Phase.DATA,
             "",
             changes.keySet(),
@@ -195,13 +195,13 @@ final class ApiStepsTest {
             (_, action) -> readItems(selection, action)));
     return new RecoveryPlan(
         new WritePlan(
-            steps.build(findings, changes, () -> OwnAccess.NONE),
+            steps.build(draft, changes, () -> OperatorAccess.NONE),
             PauseContent.NOTHING,
             List.of(),
             List.of(),
             0,
             request.api()::ping),
-        findings,
+        draft,
         request,
         List.of(),
         List.of(),
@@ -209,7 +209,7 @@ final class ApiStepsTest {
   }
 
   private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
-    return new PlanRunner(plan.writes(), vault.time(), progress::add).run(PauseWriter.NONE);
+    return new PlanRunner(plan.writePlan(), vault.polling(), progress::add).run(PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */
@@ -240,7 +240,8 @@ final class ApiStepsTest {
     }
     return current.equals(value)
         ? Difference.SAME
-        : Difference.of(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note())).seeing(current);
+        : Difference.of(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
+            .withLiveValuesHashed(current);
   }
 
   private void write(String target, String value) throws IOException, InterruptedException {
@@ -251,7 +252,7 @@ final class ApiStepsTest {
       throw new ExplainedException("Permission denied.");
     }
     if (target.contains("outage")) {
-      throw VaultException.temporary("No answer.");
+      throw VaultException.retryable("No answer.");
     }
     if (!target.contains("ignored")) {
       live.put(target, value);
@@ -259,7 +260,7 @@ final class ApiStepsTest {
   }
 
   private static List<String> paths(RecoveryPlan plan, Action action) {
-    return plan.findings().decisions().entrySet().stream()
+    return plan.draft().decisions().entrySet().stream()
         .filter(each -> each.getValue().action() == action)
         .map(Map.Entry::getKey)
         .toList();

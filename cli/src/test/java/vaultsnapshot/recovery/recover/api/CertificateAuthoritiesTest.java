@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
-import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.DataApi;
 
@@ -38,7 +38,7 @@ final class CertificateAuthoritiesTest {
   void unknownFieldsAndValuesAreNamed() throws Exception {
     issuer("a", "future_limit", 5, "future_default", false, "not_after_behavior", 9, "key_id", "k");
     entries.put("config/key/k", Json.of("private_key", "secret", "future_key_field", "hsm:a"));
-    assertThat(compare("issuer/a").lost())
+    assertThat(compare("issuer/a").omissions())
         .flatMap(Note::values)
         .containsExactly("future_limit", "leaf_not_after_behavior", "future_key_field");
   }
@@ -49,7 +49,8 @@ final class CertificateAuthoritiesTest {
     vault.data().put("pki/roles/web", Json.of("allow_any_name", true));
     assertThat(compare("roles/web"))
         .isEqualTo(
-            Difference.SAME.losing(List.of(Omission.UNSUPPORTED_FIELDS.note("future_limit"))));
+            Difference.SAME.withOmissions(
+                List.of(IntendedOmission.UNSUPPORTED_FIELDS.note("future_limit"))));
   }
 
   @Test
@@ -74,10 +75,11 @@ final class CertificateAuthoritiesTest {
     issuer("a", "name", "root");
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", reference));
-    assertThat(compare("roles/web").lost())
-        .containsExactly(Omission.ISSUER_NOT_RECOVERED.about(new FullPath("pki/issuer/root")));
+    assertThat(compare("roles/web").omissions())
+        .containsExactly(
+            IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/root")));
     selected.add("issuer/root");
-    assertThat(compare("roles/web").lost()).isEmpty();
+    assertThat(compare("roles/web").omissions()).isEmpty();
   }
 
   @Test
@@ -87,8 +89,9 @@ final class CertificateAuthoritiesTest {
     entries.put("role/web", Json.of("issuer", "default"));
     live("issuer_name", "new", "certificate", "other");
     vault.data().put("pki/config/issuers", Json.of("default", "live"));
-    assertThat(compare("roles/web").lost())
-        .containsExactly(Omission.ISSUER_NOT_RECOVERED.about(new FullPath("pki/issuer/a")));
+    assertThat(compare("roles/web").omissions())
+        .containsExactly(
+            IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/a")));
   }
 
   @Test
@@ -96,12 +99,12 @@ final class CertificateAuthoritiesTest {
     issuer("a", "name", "root");
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", "a"));
-    assertThat(items().get("roles/web").inNewEngine().read().state())
+    assertThat(items().get("roles/web").differenceInNewEngine().read().state())
         .isEqualTo(Difference.State.FINAL);
     for (String path : List.of("roles/web", "config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
-          .containsExactly(Problem.ISSUER_MISSING.about(new FullPath("pki/issuer/root")));
+          .containsExactly(ItemProblem.ISSUER_MISSING.noteAbout(new FullPath("pki/issuer/root")));
       selected.add("issuer/root");
       assertThat(compare(path)).isEqualTo(Difference.MISSING);
     }
@@ -113,7 +116,8 @@ final class CertificateAuthoritiesTest {
     selected.add("issuer/root");
     entries.put("role/web", Json.of("issuer", "root"));
     live("issuer_name", "root", "certificate", "other");
-    assertThat(compare("roles/web").lost()).containsExactly(Omission.ISSUER_REPLACED.note("root"));
+    assertThat(compare("roles/web").omissions())
+        .containsExactly(IntendedOmission.ISSUER_REPLACED.note("root"));
   }
 
   @Test
@@ -163,7 +167,7 @@ final class CertificateAuthoritiesTest {
     new PkiItems(
             entries,
             new LiveMount(DataApi.of(vault.session(), ""), "pki/", Json.of("type", "pki"), true),
-            new Products(true, true),
+            new SourceAndTargetProducts(true, true),
             _ -> true,
             selected::contains,
             new FullPath("pki/"))

@@ -34,23 +34,23 @@ final class SelectionTest {
   })
   void onlyASlashMakesAFolder(String item, boolean isWanted) {
     assertThat(selection.contains(item)).isEqualTo(isWanted);
-    assertThat(newFindings().wants(selection, item)).isEqualTo(isWanted);
+    assertThat(newFindings().recordAndTestSelected(selection, item)).isEqualTo(isWanted);
   }
 
   @Test
   void mistypedExclusionAndMissingSlashAreFound() {
-    Findings matches = newFindings();
+    PlanDraft matches = newFindings();
     for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
-      if (matches.wants(selection, item)) {
+      if (matches.recordAndTestSelected(selection, item)) {
         matches.markFound(selection, item);
       }
     }
 
     assertThat(matches.findUnusedExclusions(selection)).contains("kv/app/web");
-    assertThat(matches.isFolder(WantedPath.of("kv/db"))).isTrue();
+    assertThat(matches.lacksTrailingSlash(WantedPath.of("kv/db"))).isTrue();
   }
 
-  private Findings newFindings() {
+  private PlanDraft newFindings() {
     RecoveryRequest request =
         new RecoveryRequest(
             null,
@@ -60,6 +60,6 @@ final class SelectionTest {
             Optional.empty(),
             Set.of(),
             SecretChoice.NONE);
-    return new Findings(request, PathsLeftOut.NOTHING, () -> {});
+    return new PlanDraft(request, PathsLeftOut.NOTHING, () -> {});
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Each way in which a restore can end. */
@@ -30,19 +30,21 @@ final class RestoreTest {
   void restoreEndsWhenTheMarkIsGone() throws Exception {
     cluster.onRestore(() -> cluster.after(Duration.ofSeconds(10), cluster::applySnapshot));
     run();
-    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart())
         .containsExactly(cluster.address(1), cluster.address(2), cluster.address(0));
   }
 
   @Test
   void archiveThatEndsEarlyChangesNothing() throws Exception {
-    restore = new Restore(cluster.session(), cluster.target(), Link.LOCAL, _ -> {}, cluster.time());
+    restore =
+        new Restore(
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.polling());
     assertThatThrownBy(() ->
             restore.apply(
                 () -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false, () -> {}))
         .hasMessageContaining("too early");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCHANGED);
     assertThat(cluster.restores()).isZero();
   }
 
@@ -50,7 +52,7 @@ final class RestoreTest {
   @ValueSource(booleans = {true, false})
   void vaultThatWasKilledMayHaveDeadlocked(boolean isVault) {
     if (isVault) {
-      cluster.becomeVault(cluster.time().clock().instant(), Duration.ofSeconds(2));
+      cluster.becomeVault(cluster.polling().clock().instant(), Duration.ofSeconds(2));
     }
     cluster.onRestore(() -> {
       cluster.stop(0);
@@ -79,7 +81,7 @@ final class RestoreTest {
     "503, no upstream, UNCLEAR",
     "302, '', UNCLEAR"
   })
-  void markerCountsOnlyAfterARefusal(int status, String error, Effect expected) {
+  void markerCountsOnlyAfterARefusal(int status, String error, RestoreEffect expected) {
     cluster.onRestore(() -> {});
     cluster.answerUpload(status, error.isEmpty() ? Json.of() : Json.of("errors", List.of(error)));
 
@@ -94,7 +96,7 @@ final class RestoreTest {
     cluster.answerUpload(403, Json.of("errors", List.of("permission denied")));
 
     assertThatThrownBy(this::run).hasMessageContaining("may have been restored");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCLEAR);
   }
 
   @Test
@@ -106,27 +108,27 @@ final class RestoreTest {
     cluster.answerUpload(503, Json.of("errors", List.of("Vault is sealed")));
 
     assertThatThrownBy(this::run).hasMessageContaining("sealed");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCHANGED);
   }
 
   @Test
   void nodeThatNoLongerLeadsGetsNothing() {
     cluster.elect(1);
     assertThatThrownBy(this::run).hasMessageContaining("no longer the leader");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCHANGED);
   }
 
   @Test
   void nodeThatGoesOnWithItsOldDataIsNoSuccess() {
     cluster.onRestore(() -> {});
     assertThatThrownBy(this::run).hasMessageContaining("still serving its old data");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCLEAR);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void newLeaderShowsAtOnceWhetherTheDataIsBack(boolean replicated) {
-    Instant start = cluster.time().clock().instant();
+    Instant start = cluster.polling().clock().instant();
     cluster.onRestore(() -> {
       cluster.stop(0);
       cluster.after(
@@ -141,17 +143,18 @@ final class RestoreTest {
 
     Throwable failure = catchThrowable(this::run);
 
-    assertThat(restore.effect()).isEqualTo(replicated ? Effect.APPLIED : Effect.UNCHANGED);
+    assertThat(restore.effect())
+        .isEqualTo(replicated ? RestoreEffect.APPLIED : RestoreEffect.UNCHANGED);
     assertThat(failure == null).isEqualTo(replicated);
     assertThat(restore.session().node().address()).isEqualTo(cluster.address(2));
-    assertThat(cluster.time().clock().instant()).isBefore(start.plusSeconds(15));
+    assertThat(cluster.polling().clock().instant()).isBefore(start.plusSeconds(15));
   }
 
   @ParameterizedTest
   @CsvSource({"20, false", "40, true"})
   void slowNodeIsReportedWhileTheRestoreKeepsWaiting(int seconds, boolean reported)
       throws Exception {
-    List<Stage> stages = new ArrayList<>();
+    List<RestoreStage> stages = new ArrayList<>();
     cluster.onRestore(() -> {
       cluster.stop(0);
       cluster.after(Duration.ofSeconds(1), () -> cluster.skip(Duration.ofSeconds(seconds - 3)));
@@ -163,12 +166,17 @@ final class RestoreTest {
           });
     });
     restore =
-        new Restore(cluster.session(), cluster.target(), Link.LOCAL, stages::add, cluster.time());
+        new Restore(
+            cluster.session(),
+            cluster.target(),
+            NetworkSpeed.LOCAL,
+            stages::add,
+            cluster.polling());
 
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
 
-    assertThat(stages.contains(Stage.STILL_APPLYING)).isEqualTo(reported);
-    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(stages.contains(RestoreStage.STILL_APPLYING)).isEqualTo(reported);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
   }
 
   @Test
@@ -179,7 +187,7 @@ final class RestoreTest {
       cluster.after(Duration.ofSeconds(36), () -> cluster.skip(Duration.ofMinutes(10)));
     });
     assertThatThrownBy(this::run).hasMessageContaining("within 10 minutes");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCLEAR);
   }
 
   @Test
@@ -187,7 +195,7 @@ final class RestoreTest {
     cluster.onRestore(cluster::failAudit);
     assertThatThrownBy(this::run)
         .hasMessageContainingAll("is active, but rejects", "500", "audit device");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCLEAR);
   }
 
   @Test
@@ -198,7 +206,7 @@ final class RestoreTest {
       cluster.after(Duration.ofSeconds(4), () -> cluster.skip(Duration.ofMinutes(1)));
     });
     assertThatThrownBy(this::run).hasMessageContaining("audit device");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCLEAR);
   }
 
   @Test
@@ -208,7 +216,7 @@ final class RestoreTest {
       cluster.elect(1);
     });
     assertThatThrownBy(this::run).hasMessageContaining(cluster.address(1) + " is active now");
-    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCHANGED);
   }
 
   @Test
@@ -222,7 +230,7 @@ final class RestoreTest {
 
     restore.unseal(List.of(new byte[32]));
 
-    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
   }
 
@@ -245,7 +253,7 @@ final class RestoreTest {
 
     restore.unseal(List.of(new byte[32]));
 
-    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(1));
   }
 
@@ -266,11 +274,13 @@ final class RestoreTest {
 
   private void run() throws IOException, InterruptedException {
     apply();
-    restore.requireActiveNode();
+    restore.requireActiveNodeIfSelfSealed();
   }
 
   private void apply() throws IOException, InterruptedException {
-    restore = new Restore(cluster.session(), cluster.target(), Link.LOCAL, _ -> {}, cluster.time());
+    restore =
+        new Restore(
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.polling());
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
   }
 }

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -67,7 +67,7 @@ final class RecordCheckTest {
     CraftedSnapshot snapshot =
         CraftedSnapshot.ofVault().withVersion(version).withPlain(LEASE, GARBAGE);
 
-    assertThat(RecordCheck.of(snapshot.open()).unchecked()).isOne();
+    assertThat(RecordCheck.of(snapshot.open()).uncheckedCount()).isOne();
     assertThat(damaged(snapshot)).isEmpty();
     assertThat(damaged(snapshot.withPlain(LEASE, new byte[64]))).hasSize(1);
   }
@@ -91,10 +91,10 @@ final class RecordCheckTest {
             .withPlain("core/audit", new byte[64])
             .withPlain(LEASE, new byte[64])
             .open();
-    KnownDamage first = KnownDamage.inSnapshot(damaged);
+    KnownDamage first = KnownDamage.findInSnapshot(damaged);
 
     assertThat(first.records()).hasSize(2);
-    assertThat(KnownDamage.inSnapshot(damaged, first.hideIn(damaged))).isEqualTo(first);
+    assertThat(KnownDamage.findInSnapshot(damaged, first.hideIn(damaged))).isEqualTo(first);
   }
 
   @Test
@@ -125,7 +125,7 @@ final class RecordCheckTest {
   @Test
   void lockoutIsNamedWithoutItsRoleId() throws IOException {
     assertThat(
-            DamagedRecord.list(
+            DamagedRecord.formatList(
                 damaged(
                     CraftedSnapshot.ofVault()
                         .withPlain("core/login/lockedUsers/root/a/role-id", new byte[64]))))
@@ -139,10 +139,10 @@ final class RecordCheckTest {
     KvMount mount =
         root.mounts().stream()
             .flatMap(each -> KvMount.of(each, root).stream())
-            .filter(KvMount::versioned)
+            .filter(KvMount::isVersioned)
             .findFirst()
             .orElseThrow();
-    KvNames names = KvNames.of(root, mount).orElseThrow();
+    KvPathCipher cipher = KvPathCipher.of(root, mount).orElseThrow();
     Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
       String name =
@@ -150,8 +150,8 @@ final class RecordCheckTest {
               .ints(1 + random.nextInt(60), ' ', 256)
               .mapToObj(Character::toString)
               .collect(Collectors.joining());
-      assertThat(names.nameOf(names.metadataKey(name))).contains(name);
-      assertThat(names.nameOf(mount.namePrefix() + name)).isEmpty();
+      assertThat(cipher.nameOf(cipher.metadataKey(name))).contains(name);
+      assertThat(cipher.nameOf(mount.listingStoragePrefix() + name)).isEmpty();
     }
   }
 }

@@ -15,7 +15,8 @@ final class ChangedEntriesTest {
     ChangedEntries entries = new ChangedEntries(OpenableSnapshots.openBao());
     List.of(removals.split(" ", -1)).forEach(entries::remove);
     assertThat(List.of("a/", "a/a", "a/b", "a/bb", "a/c/d", "a/z", "a0", "k"))
-        .allMatch(entries::isRemoved);
-    assertThat(List.of("", "a", "a.", "a00", "b/", "k/l", "kk")).noneMatch(entries::isRemoved);
+        .allMatch(entries::isRemovedOrReplaced);
+    assertThat(List.of("", "a", "a.", "a00", "b/", "k/l", "kk"))
+        .noneMatch(entries::isRemovedOrReplaced);
   }
 }

@@ -25,20 +25,20 @@ public final class ChangedMounts {
       throws IOException {
     try (OpenSnapshot snapshot = open(file, cluster)) {
       ChangedEntries changes = new ChangedEntries(snapshot);
-      List<String> folders = new ArrayList<>(Namespace.folders(snapshot).values());
+      List<String> folders = new ArrayList<>(Namespace.storagePrefixesByPath(snapshot).values());
       folders.add("");
       for (String folder : folders) {
         MountTables tables = new MountTables(snapshot, folder);
         List<Mount> mounts = new ArrayList<>();
         for (Mount mount : tables.mounts()) {
-          JsonObject description = mount.description().deepCopy();
+          JsonObject description = mount.tableEntry().deepCopy();
           if (mount.path().endsWith(name + "/")) {
             description.addProperty("type", name);
             description.addProperty("plugin_version", version);
           }
           mounts.add(new Mount(mount.table(), description));
         }
-        new MountTableWriter(tables, changes).write(mounts, tables.haveVaultsForm());
+        new MountTableWriter(tables, changes).write(mounts, tables.areSingleEntries());
       }
       Path copy = file.resolveSibling("with-plugin.snap");
       try (OutputStream out = Files.newOutputStream(copy)) {

@@ -39,7 +39,8 @@ final class DataFilterTest {
   void moveKeepsEverything() throws IOException {
     filter(BUILT_IN_ENGINE, Purpose.MOVE, BUILT_IN_PLUGINS);
     assertThat(removed()).isEmpty();
-    assertThat(List.of(report.leftOut(), report.tasks(), report.needs())).allMatch(List::isEmpty);
+    assertThat(List.of(report.leftOut(), report.manualSteps(), report.externalRequirements()))
+        .allMatch(List::isEmpty);
   }
 
   @Test
@@ -47,7 +48,7 @@ final class DataFilterTest {
     filter(BUILT_IN_ENGINE, Purpose.COPY, BUILT_IN_PLUGINS);
     assertThat(removed()).containsExactly(LEASE, STATIC_ROLE);
     assertThat(report.leftOut().toString()).contains("database/creds/", "database/static-roles/");
-    assertThat(report.tasks()).singleElement().asString().endsWith(": database/");
+    assertThat(report.manualSteps()).singleElement().asString().endsWith(": database/");
   }
 
   @Test
@@ -61,14 +62,14 @@ final class DataFilterTest {
     filter(new Engine("acme", UNVERSIONED), Purpose.MOVE, catalogWithAcmeVersions(Set.of()));
     assertThat(removed()).containsExactly(ROLE, LEASE, STATIC_ROLE, QUOTA);
     assertThat(report.leftOut().toString()).contains("database/ (acme)", QUOTA);
-    assertThat(report.tasks()).singleElement().asString().endsWith(": database/creds/app/");
+    assertThat(report.manualSteps()).singleElement().asString().endsWith(": database/creds/app/");
   }
 
   @Test
   void engineWhosePluginHasAnotherVersionIsKeptAndNamed() throws IOException {
     filter(new Engine("acme", "v1.0.0"), Purpose.MOVE, catalogWithAcmeVersions(Set.of("v2.0.0")));
     assertThat(removed()).isEmpty();
-    assertThat(report.tasks())
+    assertThat(report.manualSteps())
         .singleElement()
         .asString()
         .contains("acme v1.0.0", "register it", "database/");
@@ -78,11 +79,11 @@ final class DataFilterTest {
   void pinnedVersionOverrulesThatOfTheEngine() throws IOException {
     added.put(Plugin.PINS + ACME_PLUGIN, Json.of("version", "v2.0.0"));
     filter(new Engine("acme", "v1.0.0"), Purpose.MOVE, catalogWithAcmeVersions(Set.of("v1.0.0")));
-    assertThat(report.tasks()).singleElement().asString().contains("acme v2.0.0");
+    assertThat(report.manualSteps()).singleElement().asString().contains("acme v2.0.0");
   }
 
   private List<String> removed() {
-    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(changes::isRemoved).toList();
+    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(changes::isRemovedOrReplaced).toList();
   }
 
   private static Plugin.Catalog catalogWithAcmeVersions(Set<String> versions) {
@@ -116,7 +117,7 @@ final class DataFilterTest {
             targetPlugins,
             changes,
             report,
-            new Dependents(snapshot, changes, report))
+            new OrphanedQuotasAndLeases(snapshot, changes, report))
         .applyFor(target);
   }
 }

@@ -38,7 +38,7 @@ final class ProductConversionTest {
         "sys/",
         "policy/faked",
         "{'Raw':'path \"scan\" { /* expiration = 1 */ } // [\"scan\"]'}");
-    assertThat(report.tasks())
+    assertThat(report.manualSteps())
         .filteredOn(task -> task.contains("sys/policies/"))
         .singleElement()
         .asString()

@@ -223,11 +223,11 @@ final class ProductOptionsIT {
     RewriteReport report = move(WITH_OPTIONS.get(product), product);
     assertThat(table(product))
         .filteredOn(row ->
-            (row.widensAccess() ? report.wider() : report.leftOut())
+            (row.widensAccess() ? report.widenedAccess() : report.leftOut())
                 .stream()
                     .noneMatch(line ->
                         line.contains("doesn't support " + row.name() + ", so")
-                            && (row.place().key().isEmpty()
+                            && (row.entryKind().key().isEmpty()
                                 || line.matches(".*: .*" + place(row) + ".*"))))
         .extracting(row -> place(row) + " " + row.name())
         .isEmpty();
@@ -237,7 +237,8 @@ final class ProductOptionsIT {
   @EnumSource
   void ordinaryMoveNamesNothing(Product product) throws IOException {
     RewriteReport report = move(ORDINARY.get(product), product);
-    assertThat(List.of(report.wider(), report.leftOut(), report.tasks())).allMatch(List::isEmpty);
+    assertThat(List.of(report.widenedAccess(), report.leftOut(), report.manualSteps()))
+        .allMatch(List::isEmpty);
   }
 
   @ParameterizedTest
@@ -286,9 +287,9 @@ final class ProductOptionsIT {
 
   private static boolean describes(Option row, String path, String option) {
     boolean isPlace =
-        row.place().equals(ProductOptions.MOUNT)
+        row.entryKind().equals(ProductOptions.MOUNT)
             ? path.endsWith("/tune")
-            : row.place().equals(ProductOptions.KV)
+            : row.entryKind().equals(ProductOptions.KV)
                 ? path.startsWith("kv/")
                 : path.replace("*", "").matches(place(row));
     return isPlace && row.name().replaceFirst("=.*", "").equals(option);
@@ -297,8 +298,8 @@ final class ProductOptionsIT {
   private static String place(Option row) {
     String mount =
         Map.of("system", "sys", "pki", "(pki|longer)")
-            .getOrDefault(row.place().type(), row.place().type());
-    return "(auth/)?" + mount + "/" + row.place().path();
+            .getOrDefault(row.entryKind().type(), row.entryKind().type());
+    return "(auth/)?" + mount + "/" + row.entryKind().path();
   }
 
   private static List<Option> table(Product product) {

@@ -61,7 +61,7 @@ final class SnapshotMergeTest {
     OpenSnapshot vault = open(read("vault-form.snap"));
     byte[] merged = merged(vault);
     OpenSnapshot opened = open(merged);
-    assertThat(opened.entries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
+    assertThat(opened.coreEntries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
     List<String> expected = new ArrayList<>(paths(vault));
     expected.add("gone/");
     assertThat(paths(opened)).containsExactlyInAnyOrderElementsOf(expected);
@@ -98,7 +98,7 @@ final class SnapshotMergeTest {
   /** Vault leaves the engine in this state if it can't delete the users of a database. */
   @Test
   void halfRemovedEngineIsReplaced() throws Exception {
-    JsonObject tainted = mount(older(current), "gone/").description().deepCopy();
+    JsonObject tainted = mount(older(current), "gone/").tableEntry().deepCopy();
     tainted.addProperty("tainted", true);
     OpenSnapshot halfRemoved = withMount(tainted);
     byte[] merged = merged(halfRemoved, halfRemoved);
@@ -107,7 +107,7 @@ final class SnapshotMergeTest {
 
   @Test
   void emptyEngineIsReplaced() throws Exception {
-    JsonObject enabledAgain = mount(older(current), "gone/").description().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").tableEntry().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     OpenSnapshot withEmpty = withMount(enabledAgain);
     byte[] merged = merged(withEmpty, withEmpty);
@@ -131,7 +131,7 @@ final class SnapshotMergeTest {
   }
 
   private void assertThatPathIsRefused(String path, String uuid, String message) throws Exception {
-    JsonObject other = mount(older(current), "gone/").description().deepCopy();
+    JsonObject other = mount(older(current), "gone/").tableEntry().deepCopy();
     other.addProperty("path", path);
     other.addProperty("uuid", uuid);
     other.addProperty("accessor", "new");
@@ -156,7 +156,7 @@ final class SnapshotMergeTest {
   /** In KV v1, users choose the keys, also those that KV v2 has for itself. */
   @Test
   void unversionedEngineWithOneSecretIsNotEmpty() throws Exception {
-    JsonObject enabledAgain = mount(older(current), "gone/").description().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").tableEntry().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     enabledAgain.remove("options");
     OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
@@ -170,7 +170,7 @@ final class SnapshotMergeTest {
     Mount gone = mount(correct, "gone/");
     for (String key :
         List.of("sys/policy/default", "logical/" + gone.uuid() + "/more", "core/mounts/twice")) {
-      OpenSnapshot wrong = withEntry(correct, key, gone.description().toString());
+      OpenSnapshot wrong = withEntry(correct, key, gone.tableEntry().toString());
 
       assertThatThrownBy(() ->
               merge(current, "gone/")

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The comparison that {@code diff} and {@code recover} share. JSON has single quotes here. */
 final class FieldsTest {
-  private final Fields fields =
-      new Fields()
-          .shows("policies limits.rate")
-          .showsDurations("ttl")
+  private final FieldRules rules =
+      new FieldRules()
+          .showValues("policies limits.rate")
+          .showDurations("ttl")
           .withCredentials("PasswordHash")
-          .ignores("last_used")
-          .hasMap("options")
-          .shows("options.version")
+          .ignore("last_used")
+          .markUserMap("options")
+          .showValues("options.version")
           .withDefaults(json("{'renewable':true}"));
 
   @ParameterizedTest
@@ -52,24 +52,24 @@ final class FieldsTest {
 """)
   void bothDirectionsFindTheSameField(String one, String other, @Nullable String field) {
     List<String> expected = field == null ? List.of() : List.of(field);
-    JsonObject first = fields.flatten(json(one));
-    JsonObject second = fields.flatten(json(other));
+    JsonObject first = rules.flatten(json(one));
+    JsonObject second = rules.flatten(json(other));
 
-    assertThat(fields.differing(first, second)).isEqualTo(expected);
-    assertThat(fields.differing(second, first)).isEqualTo(expected);
+    assertThat(rules.differingFields(first, second)).isEqualTo(expected);
+    assertThat(rules.differingFields(second, first)).isEqualTo(expected);
   }
 
   @Test
   void onlyListedFieldsShowTheirValues() {
     List<FieldChange> changes =
-        fields.between(
+        rules.changesBetween(
             json("{'ttl':3600000000000,'policies':['a','b'],'PasswordHash':'x','pin':1234}"),
             json("{'policies':['b','c'],'PasswordHash':'y','pin':4321}"));
 
     assertThat(changes)
         .containsExactly(
             FieldChange.of("ttl", false).withValues("1h", "0"),
-            FieldChange.of("policies", false).withMembers(List.of("a"), List.of("c")),
+            FieldChange.of("policies", false).withElements(List.of("a"), List.of("c")),
             FieldChange.of("password", true),
             FieldChange.of("pin", false));
   }

@@ -28,47 +28,47 @@ final class RecordReaderTest {
 
   @Test
   void countOfIssuedCertificatesIsNoChange() {
-    assertThat(ItemTable.find(ItemTable.NO_ENGINE, "pki-certificate-counts/2026/12").form())
+    assertThat(ItemTable.find(ItemTable.NO_MOUNT, "pki-certificate-counts/2026/12").form())
         .isEqualTo(RecordType.Form.NOISE);
   }
 
   @Test
   void tableKnowsEachRecordOfTheRecordedSnapshots() throws IOException {
-    forEachRecord((name, content) ->
-        assertThat(RecordReader.read(name, content, NOW))
-            .as(name.key())
+    forEachRecord((parsedKey, content) ->
+        assertThat(RecordReader.read(parsedKey, content, NOW))
+            .as(parsedKey.storageKey())
             .noneMatch(part -> part.type().form() == Form.UNKNOWN));
   }
 
   @Test
   void changedRecordNeverStopsTheReader() throws IOException {
     Random random = new Random(1);
-    forEachRecord((name, content) -> {
+    forEachRecord((parsedKey, content) -> {
       for (int i = 0; i < 30 && content.length > 0; i++) {
         byte[] changed =
             Arrays.copyOf(
                 content, i % 3 == 0 ? 1 + random.nextInt(content.length) : content.length);
         changed[random.nextInt(changed.length)] = (byte) random.nextInt();
-        assertThat(RecordReader.read(name, changed, NOW))
-            .allMatch(part -> part.source().key().equals(name.key()));
+        assertThat(RecordReader.read(parsedKey, changed, NOW))
+            .allMatch(part -> part.parsedKey().storageKey().equals(parsedKey.storageKey()));
       }
     });
   }
 
   @Test
   void onlyCountersAreBothShownAndCredentials() throws IOException {
-    forEachRecord((name, _) ->
+    forEachRecord((parsedKey, _) ->
         assertThat(
-                name.type().fields().credentials().stream()
-                    .filter(name.type().fields().shown()::contains))
+                parsedKey.type().fieldRules().credentials().stream()
+                    .filter(parsedKey.type().fieldRules().shown()::contains))
             .isSubsetOf("latest_version", "min_available_version"));
   }
 
   @Test
   void namesMayContainWhatPatternsMean() {
     String name = "user/$1\\\n";
-    RecordName user =
-        new RecordName(ItemTable.find("auth/userpass", name), "", "auth/u/", "", name);
+    ParsedStorageKey user =
+        new ParsedStorageKey(ItemTable.find("auth/userpass", name), "", "auth/u/", "", name);
 
     assertThat(user.path()).isEqualTo("auth/u/users/$1\\\n");
   }
@@ -94,7 +94,8 @@ final class RecordReaderTest {
       snappy.write(inField2(inField2(wrapper.toByteArray())));
     }
     String name = "packer/group/buckets/1";
-    RecordName bucket = new RecordName(ItemTable.find("identity", name), "", "identity/", "", name);
+    ParsedStorageKey bucket =
+        new ParsedStorageKey(ItemTable.find("identity", name), "", "identity/", "", name);
 
     List<ItemPart> parts = RecordReader.read(bucket, stored.toByteArray(), NOW);
 
@@ -107,16 +108,19 @@ final class RecordReaderTest {
   void secretIdsThatEndByThemselvesDontLast() {
     String expires = "{\"secret_id_ttl\":1,\"expiration_time\":\"2026-12-24T%s:00:00.1+01:00\"}";
 
-    assertThat(secretId("{\"expiration_time\":\"0001-01-01T00:00:00Z\"}").lastsUntil(NOW)).isTrue();
-    assertThat(secretId(expires.formatted("16")).lastsUntil(NOW)).isTrue();
-    assertThat(secretId(expires.formatted("14")).lastsUntil(NOW)).isFalse();
-    assertThat(secretId("{\"secret_id_num_uses\":3}").lastsUntil(NOW)).isFalse();
+    assertThat(
+            secretId("{\"expiration_time\":\"0001-01-01T00:00:00Z\"}").isSecretIdSurelyValidAt(NOW))
+        .isTrue();
+    assertThat(secretId(expires.formatted("16")).isSecretIdSurelyValidAt(NOW)).isTrue();
+    assertThat(secretId(expires.formatted("14")).isSecretIdSurelyValidAt(NOW)).isFalse();
+    assertThat(secretId("{\"secret_id_num_uses\":3}").isSecretIdSurelyValidAt(NOW)).isFalse();
   }
 
   private static ItemPart secretId(String json) {
     String name = "secret_id/a/b";
-    RecordName source = new RecordName(ItemTable.find("auth/approle", name), "", "", "", name);
-    return RecordReader.read(source, json.getBytes(UTF_8), NOW).getFirst();
+    ParsedStorageKey parsedKey =
+        new ParsedStorageKey(ItemTable.find("auth/approle", name), "", "", "", name);
+    return RecordReader.read(parsedKey, json.getBytes(UTF_8), NOW).getFirst();
   }
 
   private static byte[] inField2(byte[] content) {
@@ -125,16 +129,16 @@ final class RecordReaderTest {
     return message.toByteArray();
   }
 
-  private static void forEachRecord(BiConsumer<RecordName, byte[]> check) throws IOException {
+  private static void forEachRecord(BiConsumer<ParsedStorageKey, byte[]> check) throws IOException {
     for (OpenSnapshot snapshot : List.of(OpenableSnapshots.openBao(), OpenableSnapshots.vault())) {
-      RecordNames names = new RecordNames(snapshot);
+      StorageKeyParser keyParser = new StorageKeyParser(snapshot);
       try (snapshot;
           EntryReader reader = new EntryReader(snapshot.archive().open())) {
         while (reader.next("")) {
-          RecordName name = names.of(reader.key());
-          Form form = name.type().form();
+          ParsedStorageKey parsedKey = keyParser.parse(reader.key());
+          Form form = parsedKey.type().form();
           if (Keyring.isEncrypted(reader.value()) && form != Form.NOISE && form != Form.LOCKED) {
-            check.accept(name, snapshot.keyring().decrypt(reader.key(), reader.value()));
+            check.accept(parsedKey, snapshot.keyring().decrypt(reader.key(), reader.value()));
           }
         }
       }

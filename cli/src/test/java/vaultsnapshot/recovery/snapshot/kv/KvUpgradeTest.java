@@ -84,7 +84,7 @@ final class KvUpgradeTest {
   @Test
   void usageCountsBothFormsToEachFolderAboveThem(@TempDir Path folder) throws IOException {
     try (StagedFile scratch = StagedFile.createIn(folder)) {
-      List<StorageUsage.Size> folders = StorageUsage.of(snapshot, scratch).folders();
+      List<StorageUsage.Size> folders = StorageUsage.of(snapshot, scratch).kvPaths();
       assertThat(folders)
           .extracting(StorageUsage.Size::name)
           .containsExactlyInAnyOrder("late/all/", "late/all/a/", "late/all/b/");

@@ -47,7 +47,7 @@ final class PolicyTextTest {
           false | path "a" { /* denied_parameters = { a = ["b"] } */ }
           """)
   void onlyDeniedValuesCount(boolean denies, String text) {
-    assertThat(policy(text).deniesValues()).isEqualTo(denies);
+    assertThat(policy(text).listsDeniedValues()).isEqualTo(denies);
   }
 
   @ParameterizedTest
@@ -85,7 +85,7 @@ final class PolicyTextTest {
 
       assertThat(text.unknownTo(false)).as(text.rules()).containsExactly("expiration");
       assertThat(text.unknownTo(true)).as(text.rules()).isEmpty();
-      assertThat(text.has("control_group")).as(text.rules()).isFalse();
+      assertThat(text.hasBlock("control_group")).as(text.rules()).isFalse();
     }
   }
 
@@ -127,7 +127,7 @@ final class PolicyTextTest {
                   + comment
                   + (hasGroup ? "control_group = " + comment + "{}" : "")
                   + "}");
-      assertThat(text.has("control_group")).as(comment).isEqualTo(hasGroup);
+      assertThat(text.hasBlock("control_group")).as(comment).isEqualTo(hasGroup);
       assertThat(text.hasTemplate()).as(comment).isFalse();
       assertThat(text.unknownTo(false)).as(comment).isEmpty();
     }

@@ -25,7 +25,7 @@ final class AwsKmsTest {
 
   private final SealKeyUnwrapper key =
       new SealServices(NoAws.sealAccess(), _ -> {})
-          .of(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
+          .unwrapperFor(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();

@@ -64,7 +64,7 @@ final class SnapshotUnsealerTest {
     OpenSnapshot current = unsealer.unseal(sealed(read("snapshot.snap")));
     SealedSnapshot other = sealed(read("static.snap"));
 
-    assertThatThrownBy(() -> unsealer.unsealWith(other, current))
+    assertThatThrownBy(() -> unsealer.unsealWithKeyringOf(other, current))
         .isInstanceOf(OtherClusterException.class);
     assertThat(unsealer.unsealOlder(other, current).isAuthentic()).isTrue();
 
@@ -100,7 +100,7 @@ final class SnapshotUnsealerTest {
   void recoverIsNotAskedForAFormerKey() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
 
-    assertThat(unsealer.unsealWith(older, afterRotation(older)).authenticity())
+    assertThat(unsealer.unsealWithKeyringOf(older, afterRotation(older)).authenticity())
         .isEqualTo(Authenticity.UNCHECKED);
 
     assertThat(user.notices).isEmpty();
@@ -122,8 +122,8 @@ final class SnapshotUnsealerTest {
         new SealKeys(seal, seal, newKey, List.of(newKey), SealKeyUnwrapper.unavailable());
     return new OpenSnapshot(
         old.archive(),
-        old.entries(),
-        new KeyMaterial(rotated, old.material().rootKeys(), old.keyring()),
+        old.coreEntries(),
+        new KeyMaterial(rotated, old.keyMaterial().rootKeys(), old.keyring()),
         Authenticity.AUTHENTIC);
   }
 

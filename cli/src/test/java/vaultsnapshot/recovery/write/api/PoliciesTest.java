@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.DataApi;
 
@@ -22,11 +22,11 @@ final class PoliciesTest {
     List<ApiItem> items = new ArrayList<>();
     new Policies(
             new LiveMount(DataApi.of(vault.session(), ""), "sys/", Json.of(), true),
-            new Products(true, true))
-        .read(Map.of("a", stored), items::add);
+            new SourceAndTargetProducts(true, true))
+        .forEachItem(Map.of("a", stored), items::add);
 
     ApiItem policy = items.getFirst();
-    assertThat(policy.comparer().compare(policy.name()).difference().lost())
-        .containsExactly(Omission.UNSUPPORTED_FIELDS.note("FutureLimit"));
+    assertThat(policy.comparer().compare(policy.name()).difference().omissions())
+        .containsExactly(IntendedOmission.UNSUPPORTED_FIELDS.note("FutureLimit"));
   }
 }

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.apply.PolicySources;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.cluster.Polling;
+import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -39,7 +39,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
@@ -78,7 +78,7 @@ final class IdentityOrderTest {
     private final MemoryIdentities before;
     private final MemoryIdentities damaged;
     private final MemoryIdentities live;
-    private final OwnAccess operator;
+    private final OperatorAccess operator;
     private final Set<String> allowed = new TreeSet<>();
     private final List<String> requests = new ArrayList<>();
 
@@ -99,13 +99,13 @@ final class IdentityOrderTest {
       before = incident.cluster();
       damaged = incident.damage(before);
       live = damaged.copy();
-      operator = random.nextInt(8) == 0 ? OwnAccess.NONE : administrator();
+      operator = random.nextInt(8) == 0 ? OperatorAccess.NONE : administrator();
       rejected = random.nextInt(20);
       allowed.addAll(before.access());
       allowed.addAll(damaged.access());
     }
 
-    private OwnAccess administrator() {
+    private OperatorAccess administrator() {
       JsonObject token =
           Json.of(
               "entity_id",
@@ -114,18 +114,18 @@ final class IdentityOrderTest {
               random.nextBoolean() ? List.of("default") : List.of("default", "other"),
               "identity_policies",
               damaged.policiesOf(OPERATOR));
-      return new OwnAccess(TokenStatus.read(token), Optional.of(damaged.groupsOf(OPERATOR)));
+      return new OperatorAccess(TokenStatus.read(token), Optional.of(damaged.groupsOf(OPERATOR)));
     }
 
     /** Returns false if the plan was refused. */
     boolean play() throws IOException, InterruptedException {
       WritePlan plan =
           new WritePlan(steps(), PauseContent.NOTHING, List.of(), List.of(), 0, () -> {})
-              .fittedTo(this);
+              .orderedFor(this);
       if (plan.plan().isBlocked()) {
         return false;
       }
-      Polling polling = new Polling(() -> now, time -> now = now.plus(time));
+      PollingClock polling = new PollingClock(() -> now, time -> now = now.plus(time));
       RunResult result = new PlanRunner(plan, polling, _ -> {}).run(PauseWriter.NONE);
       boolean isComplete = result.status() == RunResult.Status.COMPLETE;
       Set<String> wanted = before.access();
@@ -182,7 +182,7 @@ final class IdentityOrderTest {
     }
 
     private static PlannedChange change(FullPath path) {
-      return Difference.MISSING.asChange(path, Optional.of(AccessChange.PLAIN), false);
+      return Difference.MISSING.asChange(path, Optional.of(AccessChange.WITHOUT_DETAILS), false);
     }
 
     private void send(String request, IoRunnable effect) throws IOException, InterruptedException {
@@ -224,7 +224,7 @@ final class IdentityOrderTest {
             step.changes().stream()
                 .anyMatch(
                     change -> denied.computeIfAbsent(change.path(), _ -> random.nextInt(3) == 0));
-        marked.add(isDenied && !hasAllRights ? step.denied() : step);
+        marked.add(isDenied && !hasAllRights ? step.markedAsDenied() : step);
         isRemovalDenied |= marked.getLast().isDenied() && step.phase() == Phase.REVOKE;
       }
       return marked;

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
-import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.vault.DataApi;
@@ -51,7 +51,7 @@ public final class RoleTrials {
 
   private record Role(String path, RoleKind kind, Mount mount, String key) {
     String rawPath() {
-      return "sys/raw/" + mount.folder() + key;
+      return "sys/raw/" + mount.storagePrefix() + key;
     }
   }
 
@@ -99,11 +99,11 @@ public final class RoleTrials {
   private void revertToIncompleteRecords(Role role, JsonObject complete)
       throws InterruptedException {
     for (String field : complete.keySet()) {
-      if (removedFields.add(role.kind() + field + Fields.isSet(complete.get(field)))
+      if (removedFields.add(role.kind() + field + FieldRules.isSet(complete.get(field)))
           && !field.matches(REQUIRED)) {
         JsonObject older = complete.deepCopy();
         older.remove(field);
-        if (Fields.isSet(complete.get(field))) {
+        if (FieldRules.isSet(complete.get(field))) {
           revert(role, Optional.empty(), complete, "deleted");
           revert(role, Optional.of(complete), older, "without " + field);
         }
@@ -118,11 +118,11 @@ public final class RoleTrials {
         new RecordChange(
             role.path(),
             role.mount().uuid(),
-            role.mount().folder() + role.key(),
+            role.mount().storagePrefix() + role.key(),
             current.map(RoleTrials::bytes),
             Optional.of(bytes(wanted)));
-    MergedItem item =
-        new MergedItem(
+    PauseItem item =
+        new PauseItem(
             role.path(),
             new NamespacedMount("", role.mount()),
             role.key(),
@@ -136,9 +136,9 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      ((Probe.Pending) write.get().read(api, item.mount())).write().run();
+      ((Probe.Pending) write.get().probe(api, item.mount())).write().run();
       softly
-          .assertThat(write.get().read(api, item.mount()))
+          .assertThat(write.get().probe(api, item.mount()))
           .as("%s, %s", role.path(), title)
           .isEqualTo(Probe.DONE);
       softly
@@ -184,7 +184,7 @@ public final class RoleTrials {
   }
 
   private JsonObject read(Role role) {
-    return Json.object(admin.get(role.rawPath()).text("value")).orElseThrow();
+    return Json.parseObject(admin.get(role.rawPath()).text("value")).orElseThrow();
   }
 
   private void store(Role role, Optional<JsonObject> record) {

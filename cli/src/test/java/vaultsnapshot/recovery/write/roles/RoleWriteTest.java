@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
@@ -90,8 +90,8 @@ final class RoleWriteTest {
     byte[] record = JsonParser.parseString(stored).toString().getBytes(UTF_8);
     RecordChange change =
         new RecordChange(key, "1", "auth/1/" + key, Optional.empty(), Optional.of(record));
-    MergedItem item =
-        new MergedItem(key, mount, key, Optional.empty(), false, List.of(change), List.of());
+    PauseItem item =
+        new PauseItem(key, mount, key, Optional.empty(), false, List.of(change), List.of());
 
     assertThat(RoleWrite.of(item, false, false).isPresent()).isEqualTo(isExact);
   }
@@ -112,9 +112,9 @@ final class RoleWriteTest {
           data("{bind_secret_id: true, token_policies: [other]}"));
 
       DataApi api = DataApi.of(client.client(), new Secret("token"), "");
-      ((Probe.Pending) write.read(api, write.mount())).write().run();
+      ((Probe.Pending) write.probe(api, write.mount())).write().run();
 
-      assertThat(((Probe.Changed) write.read(api, write.mount())).explanation())
+      assertThat(((Probe.Changed) write.probe(api, write.mount())).explanation())
           .contains("differs in token_policies.");
     }
   }
@@ -129,7 +129,7 @@ final class RoleWriteTest {
     RecordChange change =
         new RecordChange("web", "1", "auth/1/role/web", record(current), record(wanted));
     return RoleWrite.of(
-        new MergedItem(
+        new PauseItem(
             "web", engine, "role/web", Optional.empty(), false, List.of(change), List.of()),
         true,
         false);

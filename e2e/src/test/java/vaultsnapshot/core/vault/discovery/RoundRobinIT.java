@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.support.production.ProductionCluster;
@@ -36,7 +36,7 @@ final class RoundRobinIT {
     clients = production.startClients();
     vault =
         new VaultClient(
-            VaultVariables.settings(new Environment(production.variables(), new Problems())),
+            VaultVariables.settings(new Environment(production.variables(), new InputProblems())),
             Instant.now().plus(Duration.ofMinutes(10)));
   }
 
@@ -47,7 +47,7 @@ final class RoundRobinIT {
 
     for (int search = 0; search < 40; search++) {
       try {
-        vault.refreshRaftIndex(node);
+        vault.requireStillActive(node);
       } catch (VaultException miss) {
         misses.add(miss);
       }

@@ -1,0 +1,73 @@
+package vaultsnapshot.account;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import vaultsnapshot.account.ProfileChain.Source;
+
+/** Caches the AWS credential providers for one CLI command. The caller synchronizes access. */
+final class CredentialProviders {
+  private final AwsVariables variables;
+  private final Map<ProfileChain.Link, LazyCredentialsProvider> byProfile = new HashMap<>();
+  private Optional<AwsCredentialsProvider> shell = Optional.empty();
+
+  CredentialProviders(AwsVariables variables) {
+    this.variables = variables;
+  }
+
+  /**
+   * Returns the credentials of the profile in {@code settings}. Unlike the SDK's default chain,
+   * this never falls back to environment variables or this machine's IAM role.
+   */
+  AwsCredentialsProvider ofProfile(ClientSettings settings) {
+    ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
+    return login(chain, settings).explainedBy(failure -> LoginFailure.explain(chain, failure));
+  }
+
+  /** Returns the credentials to use if neither an option nor samconfig.toml names a profile. */
+  AwsCredentialsProvider ofEnvironment(ClientSettings settings) {
+    if (shell.isEmpty()) {
+      shell = Optional.of(findInShell(settings));
+    }
+    return shell.orElseThrow();
+  }
+
+  /** Returns whether the environment variables provide credentials without a profile. */
+  boolean environmentHasCredentials() {
+    return variables.keys().isPresent() || hasWebIdentity();
+  }
+
+  private AwsCredentialsProvider findInShell(ClientSettings settings) {
+    Optional<AwsCredentials> keys = variables.keys();
+    if (keys.isPresent()) {
+      return StaticCredentialsProvider.create(keys.get());
+    }
+    SdkProviders providers = new SdkProviders(variables, settings);
+    Source source = ProfileChain.of(settings.files(), settings.profile()).first().source();
+    // As in SAM, a profile's role overrides a web identity in the environment, but the profile's
+    // other credential sources don't.
+    if (hasWebIdentity() && source != Source.ROLE) {
+      return new LazyCredentialsProvider(providers::shellWebIdentity)
+          .explainedBy(LoginFailure::ofWebIdentity);
+    }
+    return source == Source.NONE
+        ? new LazyCredentialsProvider(providers::machineRole)
+        : ofProfile(settings);
+  }
+
+  private boolean hasWebIdentity() {
+    return variables.get(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE).isPresent()
+        && variables.get(SdkSystemSetting.AWS_ROLE_ARN).isPresent();
+  }
+
+  private LazyCredentialsProvider login(ProfileChain chain, ClientSettings settings) {
+    Optional<AwsCredentialsProvider> source = chain.rest().map(rest -> login(rest, settings));
+    SdkProviders providers = new SdkProviders(variables, settings);
+    return byProfile.computeIfAbsent(
+        chain.first(), link -> new LazyCredentialsProvider(() -> providers.of(link, source)));
+  }
+}

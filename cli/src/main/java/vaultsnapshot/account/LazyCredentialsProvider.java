@@ -1,0 +1,62 @@
+package vaultsnapshot.account;
+
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkClientException;
+
+/**
+ * The cached AWS credentials of one profile, web identity or machine role. All clients of a command
+ * share them, because a {@code credential_process} can ask for a password, and AWS accepts each MFA
+ * code only once. The SDK's providers renew them before they expire.
+ */
+final class LazyCredentialsProvider implements AwsCredentialsProvider {
+  private final Supplier<AwsCredentialsProvider> factory;
+  private Optional<AwsCredentialsProvider> working = Optional.empty();
+
+  /**
+   * The failure of the first attempt to get credentials, which is rethrown instead of trying again.
+   * A failed renewal isn't stored, because AWS may recover soon.
+   */
+  private Optional<RuntimeException> firstFailure = Optional.empty();
+
+  /** Creates a provider that doesn't call {@code factory} until credentials are first requested. */
+  LazyCredentialsProvider(Supplier<AwsCredentialsProvider> factory) {
+    this.factory = factory;
+  }
+
+  @Override
+  public synchronized AwsCredentials resolveCredentials() {
+    if (working.isPresent()) {
+      return working.get().resolveCredentials();
+    }
+    if (firstFailure.isPresent()) {
+      throw firstFailure.get();
+    }
+    try {
+      AwsCredentialsProvider provider = factory.get();
+      AwsCredentials credentials = provider.resolveCredentials();
+      working = Optional.of(provider);
+      return credentials;
+    } catch (RuntimeException failure) {
+      firstFailure = Optional.of(failure);
+      throw failure;
+    }
+  }
+
+  /**
+   * Returns a provider that replaces any failure with an explanation. Each SDK provider throws
+   * different exceptions, including generic ones such as IllegalStateException.
+   */
+  AwsCredentialsProvider explainedBy(Function<RuntimeException, SdkClientException> explanation) {
+    return () -> {
+      try {
+        return resolveCredentials();
+      } catch (RuntimeException failure) {
+        throw explanation.apply(failure);
+      }
+    };
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.cli.approval;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.apply.PlannedRun;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.saved.PlanMacs;
+import vaultsnapshot.recovery.saved.Replannable;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * A {@link PlannedRun}, with what the CLI needs to show its plan, exclude paths from it, save it
+ * and get it approved.
+ */
+public interface ReviewableRun extends Replannable<ReviewableRun> {
+
+  /**
+   * The confirmations that the user must give before anything is written.
+   *
+   * @param needsYes whether the user must answer "Apply?" or pass {@code --yes}
+   * @param host the cluster whose host name the user must type or pass to {@code --confirm}, if
+   *     that is required
+   */
+  record Approval(boolean needsYes, Optional<TargetCluster> host) {}
+
+  PlannedRun<?> plannedRun();
+
+  @Override
+  default Plan plan() {
+    return plannedRun().plan();
+  }
+
+  @Override
+  default ComparedPaths comparedPaths() {
+    return plannedRun().comparedPaths();
+  }
+
+  PlanReport report(Optional<PlanReport.Downtime> downtime)
+      throws IOException, InterruptedException;
+
+  /**
+   * Returns the command's arguments as JSON. A saved plan stores them, so that {@code --plan} can
+   * recompute the plan.
+   */
+  JsonObject argumentsJson();
+
+  /**
+   * Recomputes the plan as if the path had been passed to {@code --exclude}. The path can be an
+   * item inside a disabled mount. Excluding an entity or group also leaves its memberships in other
+   * groups unchanged.
+   *
+   * @throws InvalidInputException if the path matches nothing
+   */
+  ReviewableRun excluding(FullPath path) throws IOException, InterruptedException;
+
+  Approval approval(PauseOptions options) throws IOException, InterruptedException;
+
+  /**
+   * Returns the temporary file of the snapshot to recover from. Its progress line is also used to
+   * count the writes.
+   */
+  Optional<TemporarySnapshot> sourceSnapshot();
+
+  default RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
+    return plannedRun().conclude(ofWrites);
+  }
+
+  default PlanMacs macs(PlanReport report) {
+    Optional<OpenSnapshot> source = plannedRun().findSourceSnapshot();
+    if (source.isEmpty()) {
+      return PlanMacs.withoutKeys(argumentsJson());
+    }
+    return PlanMacs.of(
+        source.get().keyring(),
+        report.snapshots().stream().map(PlanReport.Snapshot::sha256).toList(),
+        argumentsJson());
+  }
+}

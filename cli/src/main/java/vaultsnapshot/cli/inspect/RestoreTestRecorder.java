@@ -1,0 +1,167 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.server.InstalledServer;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.status.ClusterMetrics;
+
+/**
+ * Records the result of a restore test ({@code open --record}) as a CloudWatch metric, which {@code
+ * status} and the alarms read. It also prints a one-line summary as evidence for auditors.
+ */
+final class RestoreTestRecorder {
+  private static final String UNKNOWN = "unknown";
+
+  private final CommandContext context;
+
+  /**
+   * Where the result is published. Another tool's backups have no stack whose alarms would read it.
+   */
+  private final Optional<ClusterMetrics> metrics;
+
+  private String location = UNKNOWN;
+  private String sha256 = UNKNOWN;
+  private String server = UNKNOWN;
+
+  private RestoreTestRecorder(CommandContext context, Optional<ClusterMetrics> metrics) {
+    this.context = context;
+    this.metrics = metrics;
+  }
+
+  /**
+   * Prepares to record a restore test of the given snapshot. The cluster is determined before the
+   * test, so that a failure can be recorded even if the snapshot doesn't exist.
+   */
+  static RestoreTestRecorder forSnapshot(CommandContext context, String snapshot)
+      throws IOException, InterruptedException {
+    if (context.historyOption().address().isPresent()) {
+      return new RestoreTestRecorder(context, Optional.empty());
+    }
+    if (SnapshotFile.find(snapshot).isPresent()
+        || CatalogConnection.otherToolsObjectKey(snapshot).isPresent()) {
+      throw new InvalidInputException(
+          "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
+    }
+    try (CatalogConnection connection = CatalogConnection.openFor(context, snapshot)) {
+      requireOneCluster(context, snapshot, connection.settings().cluster());
+      Optional<AwsAccount> ofStack =
+          context.clusterChoice().accountOf(connection.settings().bucket());
+      AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell(context.aws());
+      return new RestoreTestRecorder(
+          context, Optional.of(new ClusterMetrics(account, connection.settings().cluster())));
+    }
+  }
+
+  /**
+   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME} name different clusters, so
+   * that the test's result isn't recorded for the wrong cluster.
+   */
+  private static void requireOneCluster(
+      CommandContext context, String snapshot, String catalogCluster) throws InvalidInputException {
+    String owner =
+        SnapshotName.clusterOf(snapshot.endsWith(".snap") ? snapshot : snapshot + ".snap")
+            .orElse(catalogCluster);
+    Optional<String> other =
+        Stream.of(
+                context.clusterChoice().option(),
+                context.environment().text("CLUSTER_NAME"),
+                Optional.of(catalogCluster))
+            .flatMap(Optional::stream)
+            .filter(name -> !name.equals(owner))
+            .findFirst();
+    if (other.isPresent()) {
+      throw new InvalidInputException(
+          "--record",
+          "the snapshot belongs to the cluster %s, but this restore test is for %s. Nothing was recorded. Choose another snapshot, or correct --cluster or CLUSTER_NAME"
+              .formatted(owner, Printable.escapeLine(other.get())));
+    }
+  }
+
+  /**
+   * Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the
+   * test reads it.
+   */
+  SelectedSnapshot watch(SelectedSnapshot selected) {
+    location = selected.location();
+    return new HashedSnapshot(selected, hash -> sha256 = hash);
+  }
+
+  void noteServer(InstalledServer program) {
+    server = program.version().toString();
+  }
+
+  /**
+   * Runs the restore test, records its result, and returns the exit code. Ctrl-C records nothing.
+   *
+   * @param report a function that prints an exception from the test and returns its exit code. It
+   *     is called here so that the test's summary line comes after the error
+   */
+  int run(Task<Integer> test, ToIntFunction<Exception> report)
+      throws IOException, InterruptedException {
+    Instant start = context.clock().instant();
+    int exitCode;
+    try {
+      exitCode = test.run();
+    } catch (IOException | RuntimeException failure) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw failure;
+      }
+      exitCode = report.applyAsInt(failure);
+    }
+    Duration duration = Duration.between(start, context.clock().instant());
+    boolean passed = exitCode == ExitCode.SUCCESS;
+    boolean recorded = put(passed);
+    context.inform(Printable.escapeLine(describe(start, duration, passed)));
+    return passed && !recorded ? ExitCode.FAILED : exitCode;
+  }
+
+  private String describe(Instant start, Duration duration, boolean passed) {
+    return "Restore test: started=%s snapshot=%s sha256=%s server=\"%s\" seconds=%d result=%s"
+        .formatted(
+            start.truncatedTo(ChronoUnit.SECONDS),
+            location,
+            sha256,
+            server,
+            duration.toSeconds(),
+            passed ? "passed" : "failed");
+  }
+
+  /**
+   * Sends the result to CloudWatch, except with {@code --history}. Returns false if sending failed.
+   */
+  private boolean put(boolean passed) {
+    if (metrics.isEmpty()) {
+      context.inform(
+          "The restore test %s. With --history, no metric is published, so 'status' and the alarms don't see this result."
+              .formatted(passed ? "passed" : "failed"));
+      return true;
+    }
+    String result =
+        "The restore test of %s %s"
+            .formatted(metrics.get().cluster(), passed ? "passed" : "failed");
+    try {
+      metrics.get().recordRestoreTest(passed);
+      context.inform(result + ". The result was recorded in CloudWatch.");
+      return true;
+    } catch (ExplainedException failure) {
+      context.inform(result + ", but the result couldn't be recorded. " + failure.getMessage());
+      return false;
+    }
+  }
+}

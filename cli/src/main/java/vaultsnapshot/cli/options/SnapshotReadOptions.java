@@ -1,0 +1,56 @@
+package vaultsnapshot.cli.options;
+
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.OtherToolHints;
+import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Printable;
+
+/** The options of commands that read secrets from a snapshot. */
+public final class SnapshotReadOptions extends SpareKeyOption {
+  @Option(
+      names = "--snapshot",
+      paramLabel = "SNAPSHOT",
+      defaultValue = SnapshotSelector.NEWEST,
+      converter = RelativeTime.class,
+      description = SnapshotSelector.DESCRIPTION)
+  private String argument = SnapshotSelector.NEWEST;
+
+  public String argument() {
+    return argument;
+  }
+
+  /**
+   * Warns if a Vault path looks like a local snapshot file. It isn't an error, because a secret's
+   * name may end with ".snap" too.
+   */
+  public void warnAboutFiles(CommandContext context, List<String> vaultPaths) {
+    for (String path : vaultPaths) {
+      if (argument.equals(SnapshotSelector.NEWEST)
+          && path.endsWith(".snap")
+          && SnapshotFile.find(path).isPresent()) {
+        context.inform(
+            "Warning: %1$s is treated as a path in Vault. To read it as a snapshot file, use: --snapshot %1$s"
+                .formatted(Printable.shellWord(path)));
+      }
+    }
+  }
+
+  /**
+   * Returns a hint on its own line if other tools' snapshots may have what the selected one lacks.
+   */
+  public String otherToolsHint(CommandContext context) throws InterruptedException {
+    return SnapshotSelector.isByTime(argument)
+        ? OtherToolHints.findHint(context).map("\n"::concat).orElse("")
+        : "";
+  }
+
+  public TemporarySnapshot fetch(CommandContext context) throws IOException, InterruptedException {
+    return TemporarySnapshot.fetch(context, argument);
+  }
+}

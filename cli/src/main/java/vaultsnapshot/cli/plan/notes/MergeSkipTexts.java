@@ -1,0 +1,305 @@
+package vaultsnapshot.cli.plan.notes;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.terminal.OutputMode;
+import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.Namespace;
+
+/** The wording for why a change isn't reverted, and for how to resolve a conflict. */
+public final class MergeSkipTexts {
+  private static final String ANYWAY = "To revert it anyway, ";
+
+  private MergeSkipTexts() {}
+
+  static String of(MergeSkipReason code, NoteRenderer renderer) {
+    return switch (code) {
+      case EDITED_LATER ->
+          "edited again after the period being undone, so it keeps its current "
+              + renderer.fields();
+      case EDITED_BESIDE ->
+          "the later edit changed %s, and combining that edit with the old settings could be unsafe"
+              .formatted(renderer.fields());
+      case DELETED_LATER -> "someone deleted it after the period being undone";
+      case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
+      case SUCCESSOR_EDITED ->
+          "it was deleted and recreated in the period being undone, and edited since; reverting it would lose that edit";
+      case NEW_MOUNT_EDITED, NEW_KV_MOUNT_EDITED ->
+          "it was replaced by a new mount in the period being undone, and reverting it would hide later changes to "
+              + renderer.abbreviatedPaths();
+      case ENGINE_DISABLED -> "its mount was disabled after the period being undone";
+      case ENGINE_ELSEWHERE ->
+          "its mount %s is now in another namespace".formatted(renderer.quotedPaths());
+      case NOT_COMPARED ->
+          "its mount was moved between namespaces, so the CLI can't check whether reverting it would overwrite later edits";
+      case BOUND_TO_PASSWORD ->
+          "the change to %s isn't reverted, because the old settings may not work with its new password or key"
+              .formatted(renderer.quotedValues());
+      case BOUND_TO_RUN_CREDENTIALS ->
+          "keeps its current policies and settings, because it keeps a password or role ID that the run may have brought back";
+      case BOUND_TO_REVIVED_SECRET_IDS ->
+          "keeps its current policies and settings, because its revived secret IDs could gain access";
+      case BOUND_TO_SETTINGS ->
+          "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
+              .formatted(renderer.fields());
+      case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
+      case DESTROYED_LATER ->
+          "someone destroyed version %s after the period being undone, and reverting would bring that destroyed value back"
+              .formatted(renderer.quotedValues());
+      case TRIMMED ->
+          "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
+              .formatted(renderer.quotedValues());
+      case NAME_TAKEN ->
+          renderer.referencedPath().equals(renderer.item())
+              ? "a different item now has its name"
+              : renderer.quotedPaths() + " now has its old name or path";
+      case ALIAS_TAKEN ->
+          "its original alias isn't recovered, because %s now has a conflicting alias for %s"
+              .formatted(
+                  renderer.referencedPath().equals(renderer.item())
+                      ? "it"
+                      : renderer.quotedReferencedPath(),
+                  renderer.lastPath());
+      case CYCLE ->
+          "not added back to %s: that would create a membership cycle"
+              .formatted(renderer.quotedPaths());
+      case LINK_TO_NAMESAKE ->
+          "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
+              .formatted(
+                  renderer.suggestions().path(renderer.referencedPath()),
+                  isEntity(renderer.referencedPath()) ? "entity" : "group");
+      case UNKNOWN_RECORD ->
+          "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
+      case AUDIT_DEVICE ->
+          "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
+      case NAMESPACE_DELETED ->
+          "Only 'restore', which loses all later writes, recovers a deleted namespace with its auth methods and entire mounts. You can recover its secrets, transit keys, CAs and policies into a new namespace with the same name ('bao namespace create'): pass their paths to 'recover', without --whole.";
+      case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
+      case NAMESPACE_LOCKED ->
+          "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
+              + SafeText.word(renderer.referencedPath().text().replaceFirst("/$", ""));
+      case DAMAGED_IN_SNAPSHOT ->
+          "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
+      case DAMAGED_IN_CLUSTER ->
+          "This path can't be compared, because the running cluster has a damaged record there. See docs/recover/damaged-records.md.";
+      case OWN_KEYS ->
+          "The namespace has its own unseal keys, so only 'restore' can recover it from a snapshot. "
+              + Namespace.LIVE_VERSION_ADVICE;
+      case FIXED_RECORD ->
+          "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
+      case INCOMPLETE_ENGINE ->
+          "The FROM snapshot was taken while this mount was being disabled, so its data may be incomplete. Choose an earlier snapshot as FROM.";
+      case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
+      case REVOKED ->
+          "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
+      case EDITED_OUTSIDE ->
+          "not reverted: it was only written outside your times (%s), and has been edited again since"
+              .formatted(renderer.quotedValues());
+      case KEPT_CREDENTIALS ->
+          renderer.note().keepsCredentials()
+              ? "keeps its current %s. Only if the current credentials are wrong, %s"
+                  .formatted(renderer.unquotedValues(), withOldCredentials(renderer))
+              : "was rotated, and keeps its new key versions so that recent data stays readable";
+      case METADATA_EDITED_AFTER_RUN ->
+          "its metadata was edited after the run, so it keeps its current "
+              + renderer.unquotedValues();
+      case KEPT_SIGNING_KEYS_AFTER_RUN ->
+          "keeps its current signing keys, which may be newer than the run. To replace them anyway, "
+              + renderer.recoverAdvice(Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
+      case KEPT_SIGNING_KEYS ->
+          "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
+              + withOldCredentials(renderer);
+      case KEPT_IN_DENYING_GROUP ->
+          "stays in %s, and keeps the access that this grants, because leaving would lift a deny rule"
+              .formatted(renderer.quotedPaths());
+      case LINK_LEFT_OUT ->
+          "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
+              .formatted(renderer.quotedPaths());
+      case LINKED_TO_COPY ->
+          "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
+              .formatted(renderer.quotedPaths());
+      case ALREADY_DELETED ->
+          "was already soft-deleted in the snapshot, so it is left as it is now. Take care: naming this secret's own path in 'recover' replaces any current value with the soft-deleted value";
+      case EXPIRED ->
+          "not recovered, because it expired as scheduled (for example, through delete_version_after)";
+      case DESTROYED_VERSIONS ->
+          "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, %s"
+              .formatted(renderer.quotedValues(), readVersion(renderer));
+      case REMOVED_VERSIONS ->
+          "lowering max_versions removed older versions (%s). To read one from the snapshot, %s"
+              .formatted(renderer.quotedValues(), readVersion(renderer));
+    };
+  }
+
+  /**
+   * Returns advice for each conflict among the reasons why one path is skipped: how to revert the
+   * item anyway, and how to exclude it.
+   */
+  public static List<String> remedies(List<NoteRenderer> reasons) {
+    return remedies(reasons, OutputMode.COMPLETE);
+  }
+
+  public static List<String> remedies(List<NoteRenderer> reasons, OutputMode outputMode) {
+    Set<String> reverts = new LinkedHashSet<>();
+    Set<String> accepts = new LinkedHashSet<>();
+    for (NoteRenderer renderer : reasons) {
+      if (renderer.note().code() instanceof MergeSkipReason reason
+          && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
+        FullPath path =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE
+                ? renderer.referencedPath()
+                : renderer.item();
+        String caveat =
+            renderer.suggestions().hasChangesBelow(path)
+                ? ", along with every path under it (revert those first if you need them)"
+                : "";
+        String goal =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
+        reverts.add(revert(reason, renderer));
+        List<FullPath> excluded =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE
+                ? List.of(path)
+                : renderer.itemsSharingMessage();
+        accepts.add(
+            "To %s%s, add: %s"
+                .formatted(
+                    goal, caveat, renderer.suggestions().repeatOption("--exclude", excluded)));
+      }
+    }
+    return outputMode.prints(TextKind.EXPLANATION)
+        ? Stream.concat(reverts.stream(), accepts.stream()).toList()
+        : List.copyOf(reverts);
+  }
+
+  /** Returns a remedy's command, if the remedy has no other step and no caveat. */
+  public static Optional<String> onlyCommand(String remedy) {
+    List<String> lines = remedy.lines().toList();
+    return lines.size() == 2 && lines.getFirst().equals(ANYWAY + "run:")
+        ? Optional.of(lines.getLast())
+        : Optional.empty();
+  }
+
+  private static String revert(MergeSkipReason reason, NoteRenderer renderer) {
+    Suggestions suggestions = renderer.suggestions();
+    List<FullPath> items = renderer.itemsSharingMessage();
+    return switch (reason) {
+      case LINK_TO_NAMESAKE ->
+          "To add the membership anyway, run this afterwards:" + addMember(renderer);
+      case UNKNOWN_RECORD ->
+          ANYWAY
+              + (renderer.isUndo()
+                  ? suggestions.undoUpToNowAdvice(items)
+                  : renderer.recoverAdvice(Flag.OVERWRITE));
+      case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
+          "To revert both the settings and the password or key, " + withOldCredentials(renderer);
+      case BOUND_TO_REVIVED_SECRET_IDS ->
+          "To revert it, repeat this 'undo' after you destroy those secret IDs:"
+              + destroySecretIds(renderer);
+      case LIFTS_REVOCATION ->
+          "To revert it anyway, and let those certificates log in again, "
+              + renderer.recoverAdvice(Flag.OVERWRITE);
+      case TRIMMED ->
+          "To recover those versions as a separate key, " + renderer.copyKeyAdvice("-untrimmed");
+      case NEW_MOUNT_EDITED -> replaceMount(renderer);
+      case NEW_KV_MOUNT_EDITED ->
+          "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
+              .formatted(
+                  suggestions.recoverAdvice(running -> running.recoverSnapshotPaths(items)),
+                  replaceMount(renderer));
+      case ENGINE_DISABLED ->
+          "To recover the mount anyway, " + suggestions.undoUpToNowAdvice(renderer.note().paths());
+      // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
+      // free, the item can keep its later edits.
+      case NAME_TAKEN ->
+          renderer.referencedPath().isPrefix()
+              ? "To revert it anyway, move %s, point its clients to the new path, and %s"
+                  .formatted(renderer.quotedPaths(), suggestions.undoUpToNowAdvice(items))
+              : "To revert it anyway, rename or delete %s, and %s"
+                  .formatted(
+                      renderer.quotedPaths(), suggestions.undoAdvice(items, running -> running));
+      case ALIAS_TAKEN ->
+          "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
+              .formatted(
+                  suggestions.commands().deleteAlias(renderer.referencedPath()),
+                  suggestions.undoAdvice(items, running -> running),
+                  ProblemTexts.ALIAS_WARNING);
+      // A recreated entity or group can't be replaced with the original while a later membership or
+      // policy refers to its new ID, so the user must remove those references first.
+      case CREATED_AGAIN, SUCCESSOR_EDITED ->
+          (WantedPath.of(renderer.item().text()).isIdentity()
+                  ? "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
+                      .formatted(renderer.renameIdentityAdvice())
+                  : renderer.item().text().matches("(.*/)?auth/.+/")
+                      ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
+                      : ANYWAY)
+              + suggestions.undoUpToNowAdvice(items);
+      case CYCLE ->
+          "To revert it anyway, remove the subgroup membership that causes the cycle, and "
+              + suggestions.undoUpToNowAdvice(items);
+      case ENGINE_ELSEWHERE ->
+          "To revert it anyway, move the mount back to its original path, and "
+              + suggestions.undoUpToNowAdvice(items);
+      default -> ANYWAY + suggestions.undoUpToNowAdvice(items);
+    };
+  }
+
+  private static String replaceMount(NoteRenderer renderer) {
+    return "To recover the original mount anyway, and move the new one aside, "
+        + renderer.suggestions().undoUpToNowAdvice(renderer.itemsSharingMessage());
+  }
+
+  /**
+   * Returns a shell command that adds a member to an identity group. The command reads the current
+   * members first, because Vault's API replaces the whole member list.
+   */
+  private static String addMember(NoteRenderer renderer) {
+    FullPath member = renderer.note().lastPath();
+    return "\n  "
+        + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
+            .formatted(
+                renderer.suggestions().path(renderer.note().path(1)),
+                renderer.suggestions().path(member),
+                isEntity(member) ? "member_entity_ids" : "member_group_ids");
+  }
+
+  private static boolean isEntity(FullPath path) {
+    return IdentityPath.byName(path.text())
+        .filter(identity -> identity.kind().equals("entity"))
+        .isPresent();
+  }
+
+  private static String destroySecretIds(NoteRenderer renderer) {
+    String endpoint =
+        renderer
+            .suggestions()
+            .path(new FullPath(renderer.item().text() + "/secret-id-accessor/destroy"));
+    return renderer.note().values().stream()
+        .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.word(accessor))
+        .map(arguments -> renderer.suggestions().commands().vault("write", arguments))
+        .collect(Collectors.joining());
+  }
+
+  private static String withOldCredentials(NoteRenderer renderer) {
+    return renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage());
+  }
+
+  private static String readVersion(NoteRenderer renderer) {
+    Suggestions suggestions = renderer.suggestions();
+    return suggestions
+        .commands()
+        .readVersion(renderer.item(), renderer.note().lastText(), suggestions.snapshot())
+        .map("run:"::concat)
+        .orElse("use 'kv get' with --secret-version and " + suggestions.snapshotOption());
+  }
+}

@@ -1,0 +1,197 @@
+package vaultsnapshot.cli.plan.notes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.selection.CheckTexts;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.UrlPaths;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.items.ApiFields;
+
+/**
+ * Renders a note of a plan, which has only a code, paths and values, as a message. Also has helpers
+ * for building such messages, which quote the note's paths and values for the terminal, or suggest
+ * a command.
+ *
+ * @param item the path under which the note is listed
+ * @param itemsSharingMessage the paths of all items that share this message, so that one suggested
+ *     command repairs them all
+ */
+public record NoteRenderer(
+    PlanReport.Operation operation,
+    Suggestions suggestions,
+    FullPath item,
+    List<FullPath> itemsSharingMessage,
+    Note note) {
+
+  public NoteRenderer(
+      PlanReport.Operation operation, Suggestions suggestions, FullPath item, Note note) {
+    this(operation, suggestions, item, List.of(item), note);
+  }
+
+  public NoteRenderer(PlanReport report, FullPath item, Note note) {
+    this(report.operation(), report.suggestions(), item, note);
+  }
+
+  public static String ofNotice(PlanReport report, Note notice) {
+    return new NoteRenderer(report, new FullPath(""), notice).text();
+  }
+
+  public String text() {
+    return switch (note.code()) {
+      case SideEffect effect -> SideEffectTexts.of(effect, this);
+      case IntendedOmission omission -> OmissionTexts.of(omission, this);
+      case ItemProblem problem -> ProblemTexts.of(problem, this);
+      case PlanNotice notice -> NoticeTexts.of(notice, this);
+      case SnapshotWarning _ -> CheckTexts.of(note);
+      case MergeSkipReason reason -> MergeSkipTexts.of(reason, this);
+    };
+  }
+
+  /**
+   * Returns the message to show in an item's row of the plan. For an item that keeps its current
+   * credentials, this omits the suggested command, because the plan prints one command for all such
+   * items.
+   */
+  public String inRow() {
+    if (note.is(SideEffect.ONLY_FIELDS)) {
+      // The row already lists the fields that change.
+      return "keeps all other fields and the metadata";
+    }
+    return note.keepsCredentials() ? "keeps its current " + unquotedValues() : text();
+  }
+
+  /**
+   * Returns the end of a sentence of advice, such as "run: ...", that says how to recover the items
+   * under which the note is listed.
+   */
+  String recoverAdvice(Flag... flags) {
+    return suggestions.recoverItemsAdvice(itemsSharingMessage, flags);
+  }
+
+  /**
+   * Returns the end of a sentence of advice that says how to recover the other paths that the note
+   * refers to, such as a missing mount.
+   */
+  String recoverReferencedAdvice(Flag... flags) {
+    return suggestions.recoverAdvice(
+        running -> running.recoverSnapshotPaths(note.paths(), flags), flags);
+  }
+
+  /**
+   * Returns the end of a sentence of advice that says how to recover the paths that the note refers
+   * to, in addition to the paths that the user requested.
+   */
+  String includeReferencedAdvice() {
+    return suggestions.recoverAdvice(running -> running.including(note.paths()));
+  }
+
+  /**
+   * Returns the end of a sentence of advice that says how to recover a transit key under its name
+   * plus {@code suffix}.
+   */
+  String copyKeyAdvice(String suffix) {
+    return suggestions.hasOtherTarget()
+        ? "choose a new name with --to."
+        : suggestions
+            .command(running -> running.recoverTo(item, item.resolve(suffix)))
+            .map("run:"::concat)
+            .orElse(
+                "run 'recover' for that key with --to NEW_PATH " + suggestions.snapshotOption());
+  }
+
+  String vaultCommand(String subcommand, String arguments) {
+    return suggestions.commands().vault(subcommand, arguments);
+  }
+
+  boolean isUndo() {
+    return operation == PlanReport.Operation.UNDO;
+  }
+
+  String quotedItemPath() {
+    return suggestions().path(item);
+  }
+
+  FullPath referencedPath() {
+    return note.path(0);
+  }
+
+  String quotedReferencedPath() {
+    return suggestions.path(referencedPath());
+  }
+
+  String lastPath() {
+    return suggestions.path(note.lastPath());
+  }
+
+  String quotedPaths() {
+    return note.paths().stream().map(suggestions()::path).collect(Collectors.joining(", "));
+  }
+
+  String quotedValues() {
+    return SafeText.words(note.values());
+  }
+
+  /** Returns the values of a note that lists an item's fields. */
+  String fields() {
+    return SafeText.words(note.values().stream().map(ApiFields::apiNameOfPlanField).toList());
+  }
+
+  String abbreviatedValues() {
+    return InputProblems.joinFirstTen(note.values().stream().map(SafeText::word).toList(), ", ");
+  }
+
+  String abbreviatedPaths() {
+    return InputProblems.joinFirstTen(note.paths().stream().map(suggestions::path).toList(), ", ");
+  }
+
+  /**
+   * Ends a sentence with the command that renames the note's entity or group, if there is one that
+   * works. Vault renames them only by their ID.
+   */
+  String renameIdentityAdvice() {
+    Optional<IdentityPath> named = IdentityPath.byName(item.text());
+    if (named.isEmpty()
+        || itemsSharingMessage.size() != 1
+        || !UrlPaths.worksInCommand(item.text())) {
+      return ".";
+    }
+    IdentityPath identity = named.get();
+    String read = vaultCommand("read -field=id", quotedItemPath()).strip();
+    String byId = suggestions.path(new FullPath(identity.mount() + identity.kind() + "/id/"));
+    String name = SafeText.word("name=" + identity.name().orElseThrow() + "-new");
+    return ":" + vaultCommand("write", "%s\"$(%s)\" %s".formatted(byId, read, name));
+  }
+
+  /**
+   * Returns the note's values, separated by commas and without shell quoting. Use this only for
+   * values that can't come from the cluster, such as the names of credential fields that the CLI
+   * defines.
+   */
+  String unquotedValues() {
+    return Printable.escapeLine(String.join(", ", note.values()));
+  }
+
+  String value(int index) {
+    return SafeText.word(note.text(index));
+  }
+
+  String count(int index, String noun) {
+    return Amounts.count(note.number(index), noun);
+  }
+}

@@ -1,0 +1,93 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+
+/** What reverting a run can't take back. A plan that promises a revert lists these. */
+enum IrreversibleEffect {
+  EVICTED_VERSIONS(Outcome.LOST, "evicted KV versions"),
+  REVOKED_LEASES(Outcome.LOST, "revoked leases and tokens"),
+  ROTATED_PASSWORDS(Outcome.LOST, "rotated passwords"),
+  SIGNING_KEYS(Outcome.LOST, "signing keys that an overdue OIDC key replaces"),
+  CREATED_ITEMS(Outcome.STAYS, "created items"),
+  RECOVERED_MOUNTS(Outcome.STAYS, "recovered mounts"),
+  REVIVED_SECRET_IDS(Outcome.STAYS, "revived secret IDs"),
+  REFILLED_CREDENTIALS(Outcome.STAYS, "credentials where there are none now"),
+  ADDED_KEYS(Outcome.STAYS, "added keys and key versions"),
+  CANCELLED_EXPIRIES(Outcome.STAYS, "cancelled KV expiries");
+
+  private enum Outcome {
+    LOST,
+    STAYS
+  }
+
+  private final Outcome outcome;
+  private final String label;
+
+  IrreversibleEffect(Outcome outcome, String label) {
+    this.outcome = outcome;
+    this.label = label;
+  }
+
+  private boolean appliesTo(PlannedChange change) {
+    return switch (this) {
+      case EVICTED_VERSIONS ->
+          change.hasNote(SideEffect.EVICTS_VERSIONS)
+              || change.hasNote(SideEffect.DESTROYS_VERSIONS);
+      case REVOKED_LEASES -> change.hasNote(SideEffect.REVOKES_LEASES);
+      case ROTATED_PASSWORDS ->
+          change.hasNote(SideEffect.ROTATES_PASSWORD)
+              || change.hasNote(SideEffect.CHECKS_IN_ACCOUNTS);
+      case SIGNING_KEYS -> change.hasNote(SideEffect.OVERDUE_KEY);
+      case CREATED_ITEMS ->
+          change.action() == PlannedChange.Action.CREATE && !change.hasNote(SideEffect.WHOLE_MOUNT);
+      case RECOVERED_MOUNTS -> change.hasNote(SideEffect.WHOLE_MOUNT);
+      // A role that replaces another is replaced again, and takes its secret IDs with it.
+      case REVIVED_SECRET_IDS ->
+          change.revivesSecretIds()
+              && (change.action() != PlannedChange.Action.REPLACE
+                  || change.hasNote(SideEffect.WHOLE_MOUNT));
+      case REFILLED_CREDENTIALS ->
+          change.hasNote(SideEffect.REFILLS_CREDENTIALS)
+              || change.hasNote(SideEffect.REVERTS_MFA_SECRETS);
+      case ADDED_KEYS ->
+          change.hasNote(SideEffect.ADDS_KEY_VERSIONS) || change.hasNote(SideEffect.RENAMES_KEY);
+      case CANCELLED_EXPIRIES ->
+          change.hasNote(SideEffect.UNDELETES_VERSIONS)
+              || change.hasNote(SideEffect.REPLACES_EXPIRING_VERSION);
+    };
+  }
+
+  /** Returns up to two lines: what won't return, and what stays. */
+  static List<String> describe(PlanReport report, boolean withPaths) {
+    Map<Outcome, List<String>> found = new EnumMap<>(Outcome.class);
+    for (IrreversibleEffect limit : values()) {
+      List<String> paths =
+          report.plan().changes().stream()
+              .filter(limit::appliesTo)
+              .map(change -> report.suggestions().path(change.path()))
+              .toList();
+      if (!paths.isEmpty()) {
+        // The rows already mark the created items, of which there can be thousands.
+        String where =
+            limit == CREATED_ITEMS
+                ? " (+)"
+                : withPaths ? " (" + InputProblems.joinFirstTen(paths, ", ") + ")" : "";
+        found.computeIfAbsent(limit.outcome, _ -> new ArrayList<>()).add(limit.label + where);
+      }
+    }
+    return found.entrySet().stream()
+        .map(limits ->
+            "What %s even if you revert: %s."
+                .formatted(
+                    limits.getKey() == Outcome.LOST ? "won't return" : "stays",
+                    String.join("; ", limits.getValue())))
+        .toList();
+  }
+}

@@ -1,0 +1,78 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.approval.Answer;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
+import vaultsnapshot.recovery.recover.SingleSecret;
+
+/**
+ * The plan that a {@link SnapshotWalk} has reached, and what the walk knows about it.
+ *
+ * @param secret the KV secret, if the request names only one
+ * @param changeTimeHints when the change was made that the plan reverts, if a search has narrowed
+ *     that down
+ * @param isOldest whether {@code [o]lder} has searched all older snapshots without finding another
+ *     plan
+ */
+record PlanInReview(
+    SnapshotPlan plan,
+    Optional<SingleSecret> secret,
+    List<Hint> changeTimeHints,
+    LaterEdits laterEdits,
+    boolean isOldest,
+    Stage stage) {
+
+  /** How far the user has got with the plan. */
+  sealed interface Stage {}
+
+  record Unseen() implements Stage {}
+
+  /** The user has chosen {@code [o]lder} instead. */
+  record Skipped(Answer.Older answer) implements Stage {}
+
+  /** The plan is empty, and a question summarizes it. It is shown unless a search finds another. */
+  record Postponed(Outcome outcome, ApprovalPrompt view) implements Stage {}
+
+  record Ended(Outcome outcome) implements Stage {}
+
+  static PlanInReview of(SnapshotPlan plan) {
+    return new PlanInReview(
+        plan, Optional.empty(), List.of(), LaterEdits.NONE, false, new Unseen());
+  }
+
+  Outcome outcome() {
+    return switch (stage) {
+      case Postponed postponed -> postponed.outcome();
+      case Ended ended -> ended.outcome();
+      case Unseen _, Skipped _ -> throw new IllegalStateException("The plan has no result yet");
+    };
+  }
+
+  PlanInReview withStage(Stage next) {
+    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, isOldest, next);
+  }
+
+  /** Replaces the plan with another from the same snapshot. */
+  PlanInReview withPlan(SnapshotPlan other) {
+    return new PlanInReview(other, secret, changeTimeHints, laterEdits, isOldest, stage);
+  }
+
+  PlanInReview withSecret(Optional<SingleSecret> named) {
+    return new PlanInReview(plan, named, changeTimeHints, laterEdits, isOldest, stage);
+  }
+
+  PlanInReview withChangeTimeHints(List<Hint> time) {
+    return new PlanInReview(plan, secret, time, laterEdits, isOldest, stage);
+  }
+
+  PlanInReview withLaterEdits(LaterEdits edits) {
+    return new PlanInReview(plan, secret, changeTimeHints, edits, isOldest, stage);
+  }
+
+  PlanInReview asOldest() {
+    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, true, stage);
+  }
+}

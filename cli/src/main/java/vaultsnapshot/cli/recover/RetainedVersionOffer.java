@@ -1,0 +1,216 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.approval.Answer;
+import vaultsnapshot.cli.approval.Choice;
+import vaultsnapshot.cli.approval.Interaction.Question;
+import vaultsnapshot.cli.approval.Menu;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.text.PlanRecap;
+import vaultsnapshot.cli.plan.text.PlanRenderer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.SingleSecret;
+import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
+import vaultsnapshot.recovery.recover.api.RetainedVersionFinder;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.RetainedVersion;
+
+/**
+ * Offers to roll one KV v2 secret back to a version that the running cluster still has. This needs
+ * no unseal keys, because the snapshot isn't decrypted.
+ */
+record RetainedVersionOffer(
+    SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+  private static final String QUESTION = "Apply? [y/N] ";
+
+  sealed interface Outcome {}
+
+  record Ended(RunResult result) implements Outcome {}
+
+  /**
+   * No version was offered, or the user prefers a snapshot.
+   *
+   * @param request the request, with any fields that the user has chosen
+   */
+  record NeedsKeys(RecoveryRequest request, Optional<Answer.Older> older) implements Outcome {}
+
+  RetainedVersionOffer with(RecoveryRequest other) {
+    return new RetainedVersionOffer(recovery, other, file, takenAt);
+  }
+
+  /**
+   * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
+   */
+  Outcome offer(Optional<Choice> older) throws IOException, InterruptedException {
+    NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
+    if (!recovery.execution().allows(Question.HELD_VERSION)
+        || request.commandLineSelection().paths().isEmpty()) {
+      return needsKeys;
+    }
+    Optional<RetainedVersion> retained = find();
+    Optional<WritePlan> write =
+        retained.isEmpty()
+            ? Optional.empty()
+            : Task.runOrEmptyOnPermanentFailure(() -> plan(retained.get()))
+                .orElse(Optional.empty());
+    if (write.isEmpty()) {
+      return needsKeys;
+    }
+    PlanExecution execution = recovery.execution();
+    SingleSecret secret = SingleSecret.of(retained.orElseThrow().secretReader());
+    Plan plan =
+        write
+            .get()
+            .plan()
+            .withNotices(
+                request.secretChoice().isLimitedToFields()
+                    ? List.of(retained.orElseThrow().caveat())
+                    : List.of());
+    SecretMenu.Offer offer =
+        new SecretMenu(
+                execution,
+                Optional.of(secret).filter(_ -> request.isForOneItem()),
+                request.withLiveVersion(retained.orElseThrow().version()))
+            .offerFor(plan)
+            .and(older);
+    PlanReport report = execution.withBackupAndHints(report(plan)).withHints(offer.hints());
+    return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
+      case Answer.ChosenFields fields -> with(fields.applyTo(request)).offer(older);
+      case Answer.Version version ->
+          new Ended(
+              new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
+      case Answer.Older search -> new NeedsKeys(request, Optional.of(search));
+      case Answer.Plain.YES -> new Ended(execution.apply(write.get(), report));
+      case Answer.Plain.NO -> needsKeys;
+      case Answer.Plain _ ->
+          new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
+    };
+  }
+
+  /** Returns nothing if only the snapshot can provide the exact value. */
+  private Optional<WritePlan> plan(RetainedVersion retained)
+      throws IOException, InterruptedException {
+    if (!request.secretChoice().isLimitedToFields()) {
+      return retained.plan();
+    }
+    PlannedLiveVersion run =
+        PlannedLiveVersion.planFor(
+            request.withLiveVersion(retained.version()), retained.secretReader());
+    boolean isExact =
+        run.plan().changes().stream()
+            .flatMap(change -> change.notes().stream())
+            .filter(note -> note.is(SideEffect.MAY_ROUND_NUMBERS))
+            .allMatch(note -> Collections.disjoint(note.values(), request.secretChoice().fields()));
+    return Optional.of(run.writePlan()).filter(_ -> isExact && run.plan().canApply());
+  }
+
+  private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
+
+    CommandContext context = recovery.context();
+    List<Line> plan =
+        PlanRenderer.of(report, context, context.outputMode().withoutDetails()).unshortened();
+    context.printPlan(plan);
+    PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
+    if (recap.isNeededAfter(
+        Line.height(plan, recap.layout()), menu.choicesLine() + "\n" + QUESTION)) {
+      context.printLines(recap.lines());
+    }
+    return menu.askYesOrNo(() -> {
+      context.print(menu.choicesLine());
+      return context.askForLine(QUESTION, "yes or no");
+    });
+  }
+
+  /**
+   * Prints the {@code vault kv} commands that bring back the secret's old version, if the running
+   * cluster still has it.
+   */
+  void advise() throws IOException, InterruptedException {
+    Optional<RetainedVersion> retained = find();
+    if (retained.isPresent() && request.secretChoice().isLimitedToFields()) {
+      adviseFields(retained.get());
+    } else if (retained.isPresent()) {
+      String name = request.displayPath(path().text());
+      retained
+          .get()
+          .laterWritesWarning()
+          .forEach(writes ->
+              recovery
+                  .context()
+                  .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(writes))));
+      recovery.context().print(name + ": Nothing was changed. " + textOf(retained.get().advice()));
+    }
+  }
+
+  /**
+   * Prints the {@code recover} command that takes the chosen fields from a retained version. {@code
+   * vault kv rollback} would replace the other fields too.
+   */
+  private void adviseFields(RetainedVersion retained) throws IOException, InterruptedException {
+    if (Task.runOrEmptyOnPermanentFailure(() -> plan(retained).isPresent()).orElse(false)) {
+      recovery
+          .access()
+          .commands()
+          .render(SuggestedRecover.ofLiveVersion(request.withLiveVersion(retained.version())))
+          .map(
+              "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:"
+                  ::concat)
+          .ifPresent(recovery.context()::print);
+    }
+  }
+
+  private String textOf(Note note) {
+    return new NoteRenderer(PlanReport.Operation.RECOVER, suggestions(), path(), note).text();
+  }
+
+  private Optional<RetainedVersion> find() throws IOException, InterruptedException {
+    return file.isFrom(Optional.of(recovery.target().id()))
+        ? RetainedVersionFinder.find(request, takenAt)
+        : Optional.empty();
+  }
+
+  private FullPath path() {
+    return new FullPath(request.selection().paths().getFirst().path());
+  }
+
+  private Suggestions suggestions() {
+    return Suggestions.of(
+        recovery.access().commands(),
+        SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()),
+        List.of(),
+        /* canSuggestInteractiveUndo= */ false);
+  }
+
+  private PlanReport report(Plan plan) {
+    return new PlanReport(
+        PlanReport.Operation.RECOVER,
+        recovery.target(),
+        file.clusterName(),
+        List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
+        TimeWindow.UNLIMITED,
+        plan,
+        Optional.empty(),
+        List.of(),
+        suggestions());
+  }
+}

@@ -1,0 +1,82 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.approval.PauseOptions;
+import vaultsnapshot.cli.approval.ReviewableRun;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
+final class ReviewableLiveVersion implements ReviewableRun {
+
+  private final SnapshotRecovery recovery;
+  private final PlannedLiveVersion planned;
+
+  ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion planned) {
+    this.recovery = recovery;
+    this.planned = planned;
+  }
+
+  @Override
+  public PlannedLiveVersion plannedRun() {
+    return planned;
+  }
+
+  @Override
+  public PlanReport report(Optional<PlanReport.Downtime> downtime) {
+    return new PlanReport(
+        PlanReport.Operation.RECOVER,
+        recovery.target(),
+        Optional.empty(),
+        List.of(),
+        TimeWindow.UNLIMITED,
+        plan(),
+        downtime,
+        List.of(),
+        Suggestions.of(
+            recovery.access().commands(),
+            SuggestedRecover.ofLiveVersion(planned.request()),
+            List.of(),
+            /* canSuggestInteractiveUndo= */ false));
+  }
+
+  @Override
+  public JsonObject argumentsJson() {
+    return RecordJson.toObject(RecoverArguments.of(planned.request()));
+  }
+
+  @Override
+  public Approval approval(PauseOptions options) {
+    return new Approval(true, Optional.empty());
+  }
+
+  @Override
+  public Optional<TemporarySnapshot> sourceSnapshot() {
+    return Optional.empty();
+  }
+
+  @Override
+  public ReviewableRun leavingOut(PathsLeftOut paths) {
+    return new ReviewableLiveVersion(recovery, planned.leavingOut(paths));
+  }
+
+  @Override
+  public ReviewableRun excluding(FullPath path) throws InvalidInputException {
+    if (plan().paths().noneMatch(path::equals)) {
+      throw RecoverArguments.exclusionOutsidePathsError();
+    }
+    return leavingOut(PathsLeftOut.excluding(Set.of(path)));
+  }
+}

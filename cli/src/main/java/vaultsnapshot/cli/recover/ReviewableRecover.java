@@ -1,0 +1,119 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.PauseOptions;
+import vaultsnapshot.cli.approval.ReviewableRun;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.trust.PlanWarnings;
+
+/** A plan of {@code recover} as the CLI shows and confirms it. */
+record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements ReviewableRun {
+
+  /**
+   * What a plan's report and confirmation need besides the plan itself.
+   *
+   * @param hasHistory whether the user is on a terminal and the S3 bucket has other snapshots, so
+   *     that advice can suggest picking an interval with {@code undo}
+   * @param hints advice about the plan's changes, which a plan without changes omits
+   */
+  record Inputs(
+      ClusterAccess access,
+      PlanReport.Cluster target,
+      TemporarySnapshot file,
+      PlanWarnings warnings,
+      Instant takenAt,
+      Optional<String> clusterName,
+      boolean hasHistory,
+      SkippedPlans skippedPlans,
+      LaterEdits laterEdits,
+      List<Hint> hints) {}
+
+  @Override
+  public PlanReport report(Optional<PlanReport.Downtime> downtime) {
+    TemporarySnapshot file = inputs.file();
+    return new PlanReport(
+            PlanReport.Operation.RECOVER,
+            inputs.target(),
+            inputs.clusterName(),
+            List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
+            TimeWindow.UNLIMITED,
+            inputs
+                .warnings()
+                .addTo(plan())
+                .withNotices(
+                    inputs.skippedPlans().noticesFor(plan(), file.location(), inputs.takenAt())),
+            downtime,
+            plannedRun.request().selection().excluded().stream()
+                .map(FullPath::new)
+                .sorted()
+                .toList(),
+            Suggestions.of(
+                inputs.access().commands(),
+                SuggestedRecover.of(
+                    RecoverArguments.of(plannedRun.details().request()),
+                    file.location(),
+                    plannedRun.leftOut().all()),
+                List.of(),
+                inputs.hasHistory()))
+        .withHints(plan().canApply() ? inputs.hints() : List.of())
+        .withHints(
+            inputs.laterEdits().hintsFor(plan(), file.location(), inputs.access().commands()));
+  }
+
+  @Override
+  public JsonObject argumentsJson() {
+    return RecordJson.toObject(RecoverArguments.of(plannedRun.request()));
+  }
+
+  @Override
+  public Approval approval(PauseOptions options) throws IOException, InterruptedException {
+    // Items that Vault's API could write need a "yes", even if this plan writes them during the
+    // pause. The questions then don't depend on how an item is written.
+    boolean needsYes = plannedRun.details().hasApiItems() || plannedRun.assumesOverwrite();
+    if (plannedRun.details().hasRecords()) {
+      return new Approval(needsYes, Optional.of(plannedRun.target()));
+    }
+    if (needsYes) {
+      return new Approval(true, Optional.empty());
+    }
+    // The plan has only follow-up repairs, such as those left by an interrupted pause. Accept
+    // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
+    return options.confirmedHost().isPresent()
+        ? new Approval(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
+        : new Approval(true, Optional.empty());
+  }
+
+  @Override
+  public Optional<TemporarySnapshot> sourceSnapshot() {
+    return Optional.of(inputs.file());
+  }
+
+  @Override
+  public ReviewableRun leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new ReviewableRecover(inputs, plannedRun.leavingOut(paths));
+  }
+
+  @Override
+  public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
+    RecoverArguments.requireWithin(
+        plannedRun.request().selection().paths(), WantedPath.of(path.text()));
+    return new ReviewableRecover(inputs, plannedRun.excluding(path));
+  }
+}

@@ -1,0 +1,115 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.search.SnapshotEdits;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Tracks the items that would have been recreated by plans that the user skipped with the prompt's
+ * {@code [o]lder} choice. The older snapshot can lack such an item, or have it with a password that
+ * was rotated since, so its plan must warn about them.
+ */
+final class SkippedPlans {
+  private record Source(String location, Instant takenAt) {}
+
+  /**
+   * Maps each item that a declined plan would have recreated to the newest declined snapshot that
+   * has it. Contains only the items that the following plan lacked, or had with another value.
+   */
+  private final Map<FullPath, Source> sources = new TreeMap<>();
+
+  /**
+   * Records the items that the declined plan would recreate, unless the next plan recreates them
+   * with the same value. Both plans' snapshots must still be open.
+   */
+  void add(SnapshotPlan declined, SnapshotPlan next) throws IOException, InterruptedException {
+    Set<FullPath> items = recreatedBy(declined.plannedRun().plan());
+    if (items.isEmpty()) {
+      return;
+    }
+    items.removeAll(sameIn(declined, next));
+    Source source = new Source(declined.location(), declined.opened().takenAt());
+    items.forEach(item ->
+        sources.merge(
+            item, source, (one, other) -> other.takenAt().isAfter(one.takenAt()) ? other : one));
+  }
+
+  /**
+   * Returns the paths that a plan recreates. A mount counts only if it is recovered whole, not if
+   * it is merely enabled to hold recovered items.
+   */
+  private static Set<FullPath> recreatedBy(Plan plan) {
+    return plan.changes().stream()
+        .filter(change -> change.action() == PlannedChange.Action.CREATE)
+        .filter(change -> !change.path().isPrefix() || change.hasNote(SideEffect.WHOLE_MOUNT))
+        .map(PlannedChange::path)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns the items that the next plan is known to recreate with the declined plan's value. */
+  private static Set<FullPath> sameIn(SnapshotPlan declined, SnapshotPlan next)
+      throws IOException, InterruptedException {
+    List<WantedPath> selected = next.plannedRun().details().selectedPaths();
+    Set<FullPath> targets =
+        selected.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
+    Set<FullPath> same = recreatedBy(next.plannedRun().plan());
+    // Ignore items outside the requested paths. They are in a mount that has moved, so their paths
+    // in the plan can't be compared with paths in the snapshots.
+    same.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
+    try {
+      WantedPath first = selected.getFirst();
+      for (Change change :
+          SnapshotEdits.between(next.plannedRun(), declined.plannedRun()).changes()) {
+        boolean isCopied = first.hasOtherTarget() && change.path().startsWith(first.path());
+        new FullPath(isCopied ? first.targetOf(change.path()) : change.path())
+            .selfAndParents()
+            .forEach(same::remove);
+      }
+      return same;
+    } catch (DamagedArchiveException unknown) {
+      return Set.of();
+    }
+  }
+
+  void clear() {
+    sources.clear();
+  }
+
+  /**
+   * Returns warnings about the items that a declined plan would have recreated, and that {@code
+   * plan} omits or recreates with older values.
+   */
+  List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
+    Set<FullPath> recreated = recreatedBy(plan);
+    Map<Note, List<FullPath>> paths = new LinkedHashMap<>();
+    sources.forEach((item, source) -> {
+      boolean isRecreated = recreated.contains(item);
+      boolean isSuperseded = isRecreated && source.takenAt().isBefore(takenAt);
+      if (!isSuperseded && !source.location().equals(location)) {
+        PlanNotice code = isRecreated ? PlanNotice.OUTDATED_ITEMS : PlanNotice.ITEMS_LEFT_BEHIND;
+        paths.computeIfAbsent(code.note(source.location()), _ -> new ArrayList<>()).add(item);
+      }
+    });
+    return paths.entrySet().stream()
+        .map(each -> new Note(each.getKey().code(), each.getValue(), each.getKey().values()))
+        .toList();
+  }
+}

@@ -1,0 +1,54 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.restore.RestoreImpact;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
+
+/**
+ * The messages of {@code restore} about audit devices and plugins that are declared in OpenBao's
+ * configuration file, and can conflict with those in a snapshot.
+ */
+final class ConfigConflictTexts {
+  private static final String PAGE = "docs/outage/no-active-node.md";
+
+  private ConfigConflictTexts() {}
+
+  /**
+   * Returns a warning if the snapshot's audit devices or plugins may conflict with OpenBao's
+   * configuration file, or else an empty string.
+   */
+  static String inPlan(RestoreImpact impact) {
+    if (!impact.mayContradictDeclarations()) {
+      return "";
+    }
+    return "If an audit device or plugin in the snapshot conflicts with OpenBao's"
+        + " configuration file, no node will become active after the restore.\nIf that happens, "
+        + remedy(impact.declarations());
+  }
+
+  /**
+   * Returns advice for a restore that failed after the snapshot was sent, in case a conflict with
+   * OpenBao's configuration file keeps every node from becoming active.
+   */
+  static Optional<String> afterFailure(RestoreImpact impact) {
+    if (impact.declarations().filter(ConfigFileDeclarations::isEmpty).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "If no node becomes active and the server log shows an audit device or plugin"
+            + " error, the snapshot conflicts with the configuration file. To fix this, "
+            + remedy(impact.declarations()));
+  }
+
+  private static String remedy(Optional<ConfigFileDeclarations> declared) {
+    String blocks =
+        declared
+            .map(known -> known.blocks().stream().map("\n  "::concat).collect(Collectors.joining()))
+            .map(" The configuration file has these blocks:"::concat)
+            .orElse("");
+    return ("remove the 'audit' or 'plugin' block mentioned in the log from each"
+            + " node's configuration file, restart the nodes, and follow %s.%s")
+        .formatted(PAGE, blocks);
+  }
+}

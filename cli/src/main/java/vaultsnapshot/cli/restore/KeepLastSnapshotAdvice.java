@@ -1,0 +1,65 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * The next step that keeps a cluster's last snapshot from before a restore. The function can't tell
+ * that a restore has happened, so that snapshot can expire like any other.
+ */
+final class KeepLastSnapshotAdvice {
+  private KeepLastSnapshotAdvice() {}
+
+  /**
+   * Returns the step, or nothing if the restored snapshot isn't one of the function's. Call this
+   * before the restore, because later backups have the same cluster ID.
+   */
+  static Optional<String> step(CommandContext context, SelectedSnapshot restored)
+      throws InterruptedException {
+    if (!(restored instanceof SnapshotInBucket stored) || stored.clusterId().isEmpty()) {
+      return Optional.empty();
+    }
+    SnapshotCatalog catalog = stored.connection().catalog().withDeadline(Deadlines.forLookup());
+    try {
+      for (ListedSnapshot listed : catalog.list()) {
+        if (!listed.isMisdated()
+            && catalog
+                .find(listed.name())
+                .flatMap(BucketObject::clusterId)
+                .equals(stored.clusterId())) {
+          return Optional.of(describe(context, stored.connection().settings(), listed.name()));
+        }
+      }
+      return Optional.empty();
+    } catch (BucketException failure) {
+      return Optional.of(
+          "The cluster's last snapshot from before this restore can expire within days. The CLI couldn't look it up. To keep it, see docs/operate/retention.md#keep-a-snapshot");
+    }
+  }
+
+  private static String describe(
+      CommandContext context, StorageSettings storage, SnapshotName last) {
+    return "The cluster's last snapshot from before this restore, %s, can expire within days. To keep it, run:"
+            .formatted(Printable.escapeLine(last.key()))
+        + Stream.of(last.key(), last.receiptKey())
+            .map(key ->
+                "\n  aws s3api put-object-tagging --bucket %s --key %s --tagging 'TagSet=[{Key=retention,Value=kept}]'%s"
+                    .formatted(
+                        Printable.shellWord(storage.bucket()),
+                        Printable.shellWord(storage.fullKey(key)),
+                        context.aws().optionsToSuggest()))
+            .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,349 @@
+package vaultsnapshot.cli.revert;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.advice.CliCommand;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.pause.ClusterConnection;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+
+/**
+ * Takes a snapshot before a plan's first write and another after its last, and says how to revert
+ * what lies between them. With only the first snapshot, {@code undo} couldn't tell the run's writes
+ * from a colleague's later edits.
+ *
+ * <p>The instructions are saved before the first write, because the process or its terminal may not
+ * survive. No failure here changes the run's result.
+ */
+public final class RevertRecorder {
+  private final CommandContext context;
+  private final PlanReport report;
+  private final RevertSelection selection;
+  private final ManualRevert manualRevert;
+  private final RunRecord runRecord;
+  private final RunFiles files;
+  private final boolean mayWriteFiles;
+  private final Instant started;
+  private Phase phase = new Phase.WithoutBackup();
+  private boolean hasPointedToFile;
+
+  /** What protects the run. It starts without a backup, and gets at most one before its writes. */
+  private sealed interface Phase {
+    /** The plan needs no backup, or its backup has failed or is still to come. */
+    record WithoutBackup() implements Phase {}
+
+    record BackedUp(Path snapshot) implements Phase {}
+
+    /**
+     * A pause has taken its own backup, as it does even with {@code --no-backup}.
+     *
+     * @param howToRestore the advice to restore that backup as a last resort
+     */
+    record Paused(Path snapshot, String howToRestore) implements Phase {}
+  }
+
+  /**
+   * What became of a run's writes.
+   *
+   * @param sent the paths that may have been written
+   * @param confirmed those of them that were read back
+   * @param hasSentAny whether any request left, even one that Vault refused
+   * @param completedNormally false if an error or Ctrl-C stopped the run
+   */
+  record Writes(
+      Set<FullPath> sent, Set<FullPath> confirmed, boolean hasSentAny, boolean completedNormally) {
+    static Writes of(PlanRunner runner, boolean completedNormally) {
+      Set<FullPath> sent = runner.possiblyWritten();
+      Set<FullPath> confirmed = new HashSet<>(runner.result().written());
+      confirmed.retainAll(sent);
+      return new Writes(sent, confirmed, runner.hasSentWrites(), completedNormally);
+    }
+  }
+
+  /**
+   * Prepares the backup for an approved plan.
+   *
+   * @param source the mounts of the snapshot that the plan recovers from, if it was decrypted
+   * @param mayWriteFiles false with {@code --no-backup}
+   */
+  public RevertRecorder(
+      CommandContext context,
+      ClusterConnection cluster,
+      PlanReport report,
+      Optional<SnapshotMounts> source,
+      RunRecord runRecord,
+      boolean mayWriteFiles) {
+    this(
+        context,
+        new RunFiles(
+            context,
+            (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
+        report,
+        source,
+        runRecord,
+        mayWriteFiles);
+  }
+
+  RevertRecorder(
+      CommandContext context,
+      RunFiles files,
+      PlanReport report,
+      Optional<SnapshotMounts> source,
+      RunRecord runRecord,
+      boolean mayWriteFiles) {
+    this.context = context;
+    this.files = files;
+    this.report = report;
+    this.selection = new RevertSelection(context.namespace(), report.plan().changes());
+    this.manualRevert = new ManualRevert(report, source);
+    this.runRecord = runRecord;
+    this.mayWriteFiles = mayWriteFiles;
+    this.started = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** Returns the snapshot from which {@code undo} can revert the run. */
+  private Optional<Path> snapshotBeforeRun() {
+    return switch (phase) {
+      case Phase.WithoutBackup _ -> Optional.empty();
+      case Phase.BackedUp backedUp -> Optional.of(backedUp.snapshot());
+      case Phase.Paused paused -> Optional.of(paused.snapshot()).filter(_ -> report.takesBackup());
+    };
+  }
+
+  /**
+   * Takes the first snapshot, unless the plan has no backup or its pause takes one. Returns whether
+   * to apply the plan.
+   *
+   * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
+   *     further question
+   */
+  public boolean begin(boolean mayAsk) throws IOException, InterruptedException {
+    if (report.downtime().isPresent()) {
+      return true;
+    }
+    if (report.takesBackup()
+        && !takeFirst()
+        && mayAsk
+        && !context.confirms(
+            "The plan changes %s. Apply without a backup?"
+                .formatted(Printable.escapeLine(report.cluster().address())))) {
+      return false;
+    }
+    savePlanned();
+    return true;
+  }
+
+  /**
+   * Makes a pause's backup the first snapshot. Returns whether the instructions were saved.
+   *
+   * @param howToRestore the advice to restore that backup as a last resort
+   */
+  public boolean beginPause(Path backup, String howToRestore) {
+    phase = new Phase.Paused(backup, howToRestore);
+    return savePlanned();
+  }
+
+  private boolean takeFirst() throws IOException, InterruptedException {
+    try {
+      phase = new Phase.BackedUp(files.takeBefore());
+      return true;
+    } catch (IOException failure) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw failure;
+      }
+      files.warnAndRecordFailure("The backup failed, so this run can't be reverted", failure);
+      return false;
+    }
+  }
+
+  private boolean savePlanned() {
+    try {
+      RevertInstructions planned =
+          manualRevert.instructionsForPlan(
+              snapshotBeforeRun().isPresent()
+                  ? Optional.of(undoStep(selection, Optional.empty()))
+                  : Optional.empty());
+      if (!planned.isWorthSaving() && !manualRevert.createsUsersOrRoles()) {
+        return false;
+      }
+      if (snapshotBeforeRun().isPresent()) {
+        savePaths(selection);
+      }
+      boolean isSaved =
+          save(
+              planned,
+              List.of(
+                  "This was saved before the first write. The run may have applied only part of its plan."));
+      if (isSaved && !context.outputMode().prints(TextKind.WAY_BACK)) {
+        context.print(
+            "To revert this run%s, see %s"
+                .formatted(
+                    snapshotBeforeRun().isPresent() ? " or delete its backup" : "",
+                    context.shortPath(files.directory().instructions())));
+        hasPointedToFile = true;
+      }
+      return isSaved;
+    } catch (IOException unwritable) {
+      // The end of the run tries again, and reports the failure.
+      return false;
+    }
+  }
+
+  /** Applies the plan, and prints how to revert it, even if it stops early. */
+  public RunResult apply(PlanRunner runner, Task<RunResult> writes)
+      throws IOException, InterruptedException {
+    boolean hasEnded = false;
+    try {
+      RunResult result = writes.run();
+      hasEnded = !Thread.currentThread().isInterrupted();
+      return result;
+    } finally {
+      end(Writes.of(runner, hasEnded));
+    }
+  }
+
+  void end(Writes writes) {
+    Optional<RevertStep> undo =
+        finishBackup(selection.limitedTo(writes.sent()), writes.completedNormally());
+    RevertInstructions instructions =
+        manualRevert.instructionsForSentWrites(writes.sent(), writes.confirmed(), undo);
+    boolean isSaved = instructions.isWorthSaving() && save(instructions, List.of());
+
+    boolean hasFailed = files.failure().isPresent();
+    boolean fileSuffices = hasPointedToFile && isSaved && writes.completedNormally() && !hasFailed;
+    TextKind kind = fileSuffices ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
+    instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
+
+    if (!instructions.isWorthSaving() && !hasFailed) {
+      // A write that Vault refused in part may still need the snapshot.
+      files.discard(/* keepsSnapshot= */ writes.hasSentAny());
+      if (hasPointedToFile) {
+        context.print("No command is left in revert.txt, so the CLI removed that file.");
+      }
+    }
+    files.existing().ifPresent(directory -> context.print(kind, howToDelete(directory, isSaved)));
+    files.failure().ifPresent(runRecord::recordBackupFailure);
+  }
+
+  private static String howToDelete(RunDirectory directory, boolean hasInstructions) {
+    String size = Amounts.size(directory.sizeBytes());
+    return hasInstructions
+        ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
+            .formatted(quoted(directory.instructions()), size)
+        : "Delete %s (%s) once you are sure that this run was right."
+            .formatted(quoted(directory.path()), size);
+  }
+
+  /**
+   * Takes the second snapshot, and returns the {@code undo} command, if the run needs one and has
+   * its files.
+   */
+  private Optional<RevertStep> finishBackup(RevertSelection written, boolean hasEnded) {
+    if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
+      return Optional.empty();
+    }
+    try {
+      savePaths(written);
+      RevertStep step = undoStep(written, takeSecond(hasEnded));
+      runRecord.recordRevertCommand(step.commands().getFirst().strip(), files.directory().path());
+      return Optional.of(step);
+    } catch (IOException failure) {
+      files.warnAndRecordFailure(
+          "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them, and --old-credentials for each password or key that it replaced"
+              .formatted(quoted(snapshotBeforeRun().get())),
+          failure);
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Path> takeSecond(boolean hasEnded) {
+    // After a pause has stopped, the cluster may still be applying its restore.
+    return !hasEnded && report.downtime().isPresent()
+        ? Optional.empty()
+        : files.takeAfter(hasEnded);
+  }
+
+  private RevertStep undoStep(RevertSelection written, Optional<Path> after) throws IOException {
+    CliCommand command =
+        written.command(snapshotBeforeRun().orElseThrow(), after, files.directory().pathFile());
+    List<String> first = new ArrayList<>();
+    if (!written.mountsBlockingUndo().isEmpty()) {
+      first.add(
+          "move %s to another path".formatted(String.join(" and ", written.mountsBlockingUndo())));
+    }
+    if (!written.namesBlockingUndo().isEmpty()) {
+      first.add("rename " + String.join(" and ", written.namesBlockingUndo()));
+    }
+    return new RevertStep(
+        RevertInstructions.TO_REVERT
+            + (after.isPresent() ? "" : ", and also any later edits at its paths")
+            + (first.isEmpty()
+                ? ":"
+                : ", first %s, and then run:".formatted(String.join(", ", first))),
+        List.of(
+            report.suggestions().commands().withExplicitCluster().render(command).orElseThrow()));
+  }
+
+  private void savePaths(RevertSelection written) throws IOException {
+    files.directory().write(files.directory().pathFile(), String.join("\n", written.lines()));
+  }
+
+  /** Returns whether the file was written. Otherwise, the terminal gets all of its commands. */
+  private boolean save(RevertInstructions instructions, List<String> caveats) {
+    if (!mayWriteFiles) {
+      return false;
+    }
+    String header =
+        RevertInstructions.CLUSTER
+            + Printable.escapeLine(report.cluster().id())
+            + "\n"
+            + RevertInstructions.STARTED
+            + started
+            + "\n"
+            + RevertInstructions.PATHS
+            + InputProblems.joinFirstTen(
+                selection.changes().stream()
+                    .map(change -> report.suggestions().path(change.path()))
+                    .toList(),
+                ", ");
+    List<String> paragraphs = new ArrayList<>(List.of(header));
+    paragraphs.addAll(caveats);
+    paragraphs.addAll(instructions.forFile());
+    String delete = "Once you are sure that this run was right, delete this directory";
+    if (phase instanceof Phase.Paused paused) {
+      paragraphs.add(paused.howToRestore());
+      paragraphs.add(delete + " and " + quoted(paused.snapshot()));
+    } else {
+      paragraphs.add(delete + ".");
+    }
+    try {
+      files.directory().write(files.directory().instructions(), String.join("\n\n", paragraphs));
+      PlannedPaths.save(files.directory(), selection.changes());
+      return true;
+    } catch (IOException unwritable) {
+      return false;
+    }
+  }
+
+  private static String quoted(Path path) {
+    return Printable.shellWord(path.toString());
+  }
+}

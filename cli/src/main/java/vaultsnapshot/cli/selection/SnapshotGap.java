@@ -1,0 +1,70 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * The gap between the time that the user asked for and the earlier snapshot that this time
+ * selected. The snapshot lacks the changes in that gap. Such gaps are common, because users know
+ * when something happened, but not when snapshots were taken.
+ *
+ * @param snapshotTime when the selected snapshot was taken
+ * @param next the first snapshot after the requested time, if one exists yet
+ */
+public record SnapshotGap(Instant snapshotTime, Instant requestedTime, Optional<Next> next) {
+  /**
+   * The first snapshot after the requested time.
+   *
+   * @param name the argument that selects the snapshot
+   */
+  public record Next(String name, Instant time) {}
+
+  /**
+   * Returns the gap between the time in {@code argument} and the selected snapshot. Returns nothing
+   * if the argument identifies exactly this snapshot: by its name, by the time in its name or in
+   * the output of {@code list}, or by a date.
+   */
+  public static Optional<SnapshotGap> of(String argument, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    Optional<Instant> asked = TimeConverter.parseDateTime(argument);
+    if (asked.isEmpty() || selected.history().isEmpty()) {
+      return Optional.empty();
+    }
+    Instant takenAt = selected.takenAt().orElseThrow();
+    if (!asked.get().isAfter(takenAt)) {
+      return Optional.empty();
+    }
+
+    SnapshotHistory history = selected.history().orElseThrow();
+    int position =
+        history
+            .positionOf(selected.location())
+            .orElseThrow(() ->
+                new ExplainedException(
+                    selected.location()
+                        + " was deleted while this command ran. Run the command again."));
+    Instant listedAt = history.get(position).orElseThrow().time();
+    if (asked.get().equals(listedAt)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new SnapshotGap(takenAt, asked.get(), findNext(history, listedAt, asked.get())));
+  }
+
+  private static Optional<Next> findNext(
+      SnapshotHistory history, Instant start, Instant requestedTime)
+      throws IOException, InterruptedException {
+    for (SnapshotHistory.Entry entry : history.since(start).reversed()) {
+      // Skip pre-restore backups, as selecting a snapshot by time does.
+      if (!entry.isPreRestoreBackup()) {
+        Optional<Instant> takenAt = history.takenAt(entry).filter(requestedTime::isBefore);
+        if (takenAt.isPresent()) {
+          return Optional.of(new Next(entry.name(), takenAt.get()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

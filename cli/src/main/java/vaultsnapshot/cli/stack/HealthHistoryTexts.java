@@ -1,0 +1,145 @@
+package vaultsnapshot.cli.stack;
+
+import com.google.gson.JsonObject;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.Gap;
+import vaultsnapshot.stack.status.HealthHistory;
+import vaultsnapshot.stack.status.HealthHistory.Day;
+import vaultsnapshot.stack.status.HealthHistory.Result;
+
+/**
+ * Formats the output of {@code status --since}: a calendar of daily results and the gaps in the
+ * backups, as text or JSON.
+ */
+final class HealthHistoryTexts {
+  private static final String DAY_NUMBERS = "1   5    10   15   20   25   30";
+  private static final String LEGEND =
+      "o good   X overdue or failed   ? no data   . no restore test";
+  private static final String ROW = "%-9s%-15s%s";
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm").withZone(ZoneOffset.UTC);
+
+  private HealthHistoryTexts() {}
+
+  static String calendars(List<HealthHistory> histories) {
+    List<String> parts = new ArrayList<>();
+    for (HealthHistory history : histories) {
+      parts.add(
+          "%s, from %s to %s in UTC. Backups count as overdue after %s h (MaxAgeHours)."
+              .formatted(
+                  Printable.escapeLine(history.cluster()),
+                  history.days().getFirst().date(),
+                  history.days().getLast().date(),
+                  history.maxAgeHours()));
+      parts.add(ROW.formatted("", "", DAY_NUMBERS) + "\n" + months(history.days()));
+      parts.add(LEGEND);
+      parts.add(
+          summary("Audits", history, Day::audits)
+              + "\n"
+              + summary("Restore tests", history, Day::restoreTests));
+      parts.add(gaps(history));
+    }
+    return String.join("\n\n", parts);
+  }
+
+  private static String months(List<Day> days) {
+    Map<YearMonth, List<Day>> months = new TreeMap<>();
+    for (Day day : days) {
+      months.computeIfAbsent(YearMonth.from(day.date()), _ -> new ArrayList<>()).add(day);
+    }
+    List<String> blocks = new ArrayList<>();
+    months.forEach((month, its) ->
+        blocks.add(
+            String.join(
+                "\n",
+                ROW.formatted(month, "backups", signs(its, Day::backups, '?')),
+                ROW.formatted("", "audits", signs(its, Day::audits, '?')),
+                ROW.formatted("", "restore tests", signs(its, Day::restoreTests, '.')))));
+    return String.join("\n\n", blocks);
+  }
+
+  private static String signs(List<Day> days, Function<Day, Result> row, char noData) {
+    StringBuilder signs = new StringBuilder(" ".repeat(days.getFirst().date().getDayOfMonth() - 1));
+    for (Day day : days) {
+      signs.append(
+          switch (row.apply(day)) {
+            case GOOD -> 'o';
+            case FAILED -> 'X';
+            case NO_DATA -> noData;
+          });
+    }
+    return signs.toString();
+  }
+
+  private static String summary(String title, HealthHistory history, Function<Day, Result> row) {
+    List<Result> results = history.days().stream().map(row).toList();
+    return "%s passed on %d of %s, and failed on %d.%s"
+        .formatted(
+            title,
+            Collections.frequency(results, Result.GOOD),
+            Amounts.count(results.size(), "day"),
+            Collections.frequency(results, Result.FAILED),
+            results.contains(Result.NO_DATA) ? " The other days have no result." : "");
+  }
+
+  private static String gaps(HealthHistory history) {
+    if (history.gaps().isEmpty()) {
+      return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
+    }
+    TextTable table = new TextTable().row("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
+    for (Gap gap : history.gaps()) {
+      table.row(
+          RecordJson.jsonName(gap.kind()).replace('-', ' '),
+          TIME.format(gap.from()),
+          TIME.format(gap.to()),
+          Math.ceilDiv(Duration.between(gap.from(), gap.to()).toMinutes(), 60) + " h");
+    }
+    return table.text();
+  }
+
+  static String json(List<HealthHistory> histories, List<ClusterStatus> unknown, boolean noGaps) {
+    List<JsonObject> clusters = new ArrayList<>();
+    for (HealthHistory history : histories) {
+      clusters.add(
+          Json.of(
+              "cluster", history.cluster(),
+              "noGaps", history.hasNoGaps(),
+              "maxAgeHours", new BigDecimal(history.maxAgeHours()),
+              "gaps", history.gaps().stream().map(RecordJson::toObject).toList(),
+              "days", history.days().stream().map(HealthHistoryTexts::json).toList()));
+    }
+    for (ClusterStatus status : unknown) {
+      clusters.add(
+          Json.of(
+              "cluster", status.cluster(),
+              "noGaps", false,
+              "problems", status.problems().stream().map(RecordJson::toObject).toList()));
+    }
+    return RecordJson.format(Json.of("noGaps", noGaps, "clusters", clusters)).strip();
+  }
+
+  private static JsonObject json(Day day) {
+    return Json.of(
+        "date", day.date().toString(),
+        "backups", RecordJson.jsonName(day.backups()),
+        "audits", RecordJson.jsonName(day.audits()),
+        "restoreTests", RecordJson.jsonName(day.restoreTests()));
+  }
+}

@@ -1,0 +1,48 @@
+package vaultsnapshot.cli.terminal;
+
+/**
+ * Decides where each kind of text goes. People stop reading long output, and then miss a warning.
+ */
+public enum OutputMode {
+  /** For scripts and logs, which need every fact and command. */
+  COMPLETE,
+  /** For a person at a prompt that offers {@code [d]etails}. */
+  COMPACT,
+  /** For a person who isn't offered {@code [d]etails}. */
+  COMPACT_WITHOUT_DETAILS;
+
+  enum Place {
+    SCREEN,
+    STATUS_LINE,
+    HEADER,
+    DETAILS,
+    REVERT_FILE
+  }
+
+  Place placeOf(TextKind kind) {
+    if (this == COMPLETE) {
+      return Place.SCREEN;
+    }
+    return switch (kind) {
+      case PROGRESS -> Place.STATUS_LINE;
+      case SOURCE -> Place.HEADER;
+      case CONSEQUENCE -> Place.SCREEN;
+      case EXPLANATION -> this == COMPACT ? Place.DETAILS : Place.SCREEN;
+      case WAY_BACK -> Place.REVERT_FILE;
+    };
+  }
+
+  /** Returns whether such a text is printed where it occurs, and stays there. */
+  public boolean prints(TextKind kind) {
+    return placeOf(kind) == Place.SCREEN;
+  }
+
+  /** Returns whether related facts share a line, such as a heading and its untouched items. */
+  public boolean joinsRelatedLines() {
+    return this != COMPLETE;
+  }
+
+  public OutputMode withoutDetails() {
+    return this == COMPACT ? COMPACT_WITHOUT_DETAILS : this;
+  }
+}

@@ -1,0 +1,167 @@
+package vaultsnapshot.recovery.apply;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Tracks the result for each item path while a plan is applied. It is thread-safe, because a step
+ * can write its items in parallel.
+ */
+final class PathOutcomes {
+  private final IntConsumer progress;
+
+  /**
+   * For each item path that isn't completely written yet, the number of its steps that still have
+   * to succeed.
+   */
+  private final Map<FullPath, Integer> remainingSteps = new HashMap<>();
+
+  private final List<FullPath> written = new ArrayList<>();
+  private final Map<FullPath, Note> failures = new HashMap<>();
+  private final Map<FullPath, ItemProblem> explanations = new HashMap<>();
+  private final Map<FullPath, Advice> adviceByPath = new HashMap<>();
+
+  /** The paths at which a write is known to have had an effect. */
+  private final Set<FullPath> touched = new HashSet<>();
+
+  /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
+  private final Map<FullPath, Integer> unverified = new HashMap<>();
+
+  private final List<Skip> skips = new ArrayList<>();
+  private boolean hasSent;
+
+  /** For each path, the number of sent writes that Vault hasn't refused. */
+  private final Map<FullPath, Integer> possiblyAppliedWrites = new HashMap<>();
+
+  record Advice(Note note, boolean evenIfUntouched) {}
+
+  PathOutcomes(List<WriteStep> steps, IntConsumer progress) {
+    this.progress = progress;
+    steps.forEach(
+        step -> step.paths().forEach(path -> remainingSteps.merge(path, 1, Integer::sum)));
+  }
+
+  synchronized boolean hasSent() {
+    return hasSent;
+  }
+
+  /**
+   * Records a write that is about to be sent. Until more is known, it counts as unverified and as
+   * possibly applied.
+   */
+  synchronized void markSending(List<FullPath> paths) {
+    hasSent = true;
+    paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
+    paths.forEach(path -> possiblyAppliedWrites.merge(path, 1, Integer::sum));
+  }
+
+  /** Records that Vault refused a write, so it no longer counts as possibly applied. */
+  synchronized void markRefused(List<FullPath> paths) {
+    paths.forEach(path -> countDown(possiblyAppliedWrites, path));
+  }
+
+  synchronized Set<FullPath> possiblyWritten() {
+    return Set.copyOf(possiblyAppliedWrites.keySet());
+  }
+
+  /** Records that the effect of a write is known, so it no longer counts as unverified. */
+  synchronized void markVerified(List<FullPath> paths, boolean hasEffect) {
+    paths.forEach(path -> countDown(unverified, path));
+    if (hasEffect) {
+      touched.addAll(paths);
+    }
+  }
+
+  synchronized void succeed(List<FullPath> paths) {
+    for (FullPath path : paths) {
+      countDown(remainingSteps, path);
+      if (!remainingSteps.containsKey(path)) {
+        written.add(path);
+        progress.accept(written.size());
+      }
+    }
+  }
+
+  private static void countDown(Map<FullPath, Integer> counts, FullPath path) {
+    counts.merge(path, -1, Integer::sum);
+    counts.remove(path, 0);
+  }
+
+  /**
+   * Records why the paths have failed. Only a path's first reason is kept, because later failures
+   * are its consequences.
+   */
+  synchronized void fail(Collection<FullPath> paths, Note reason) {
+    paths.forEach(path -> failures.putIfAbsent(path, reason));
+  }
+
+  /**
+   * Records a further explanation for a failed write, such as that somebody else wrote meanwhile,
+   * or that the request may still arrive.
+   */
+  synchronized void addExplanation(List<FullPath> paths, ItemProblem explanation) {
+    paths.forEach(path -> explanations.put(path, explanation));
+  }
+
+  synchronized boolean hasFailed(FullPath path) {
+    return failures.containsKey(path);
+  }
+
+  synchronized int failureCount() {
+    return failures.size();
+  }
+
+  synchronized void setAdvice(FullPath path, Advice advice) {
+    adviceByPath.put(path, advice);
+  }
+
+  synchronized void clearAdvice(FullPath path) {
+    adviceByPath.remove(path);
+  }
+
+  synchronized void addSkip(Skip skip) {
+    skips.add(skip);
+  }
+
+  synchronized RunResult result() {
+    List<Skip> remaining = new ArrayList<>(skips);
+    for (FullPath path : remainingSteps.keySet()) {
+      remaining.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
+    }
+    return RunResult.of(written, remaining, List.of());
+  }
+
+  private List<Note> reasonsOf(FullPath path) {
+    ItemProblem state =
+        unverified.containsKey(path)
+            ? ItemProblem.STATE_UNKNOWN
+            : touched.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
+    Optional<ItemProblem> explanation = Optional.ofNullable(explanations.get(path));
+    Optional<Note> advice =
+        Optional.ofNullable(adviceByPath.get(path))
+            .filter(each -> each.evenIfUntouched() || state != ItemProblem.UNTOUCHED)
+            // A remedy overwrites or deletes the item, which would lose the other version.
+            .filter(_ -> !explanation.equals(Optional.of(ItemProblem.WRITTEN_MEANWHILE)))
+            .map(Advice::note);
+    return Stream.of(
+            Optional.ofNullable(failures.get(path)),
+            Optional.of(state.note()),
+            explanation.map(ItemProblem::note),
+            advice)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+}

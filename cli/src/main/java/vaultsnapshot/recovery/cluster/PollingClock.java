@@ -1,0 +1,41 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import vaultsnapshot.core.tasks.Sleeper;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Polls until a Vault server is ready. Tests substitute the clock and the sleeper, so that they
+ * don't have to wait.
+ */
+public record PollingClock(InstantSource clock, Sleeper sleeper) {
+  public static final PollingClock REAL_TIME =
+      new PollingClock(InstantSource.system(), Thread::sleep);
+
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  /**
+   * Polls the condition until it is true or the time limit has passed, and returns whether it
+   * became true. A {@code VaultException} counts as "not yet", because servers refuse requests
+   * while they start, elect a leader or apply a snapshot.
+   */
+  public boolean pollUntil(Duration limit, Task<Boolean> condition)
+      throws IOException, InterruptedException {
+    Instant deadline = clock.instant().plus(limit);
+    while (clock.instant().isBefore(deadline)) {
+      try {
+        if (condition.run()) {
+          return true;
+        }
+      } catch (VaultException notReady) {
+        // Not ready yet, so keep polling.
+      }
+      sleeper.sleep(INTERVAL);
+    }
+    return false;
+  }
+}

@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.TarHeader;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+
+/**
+ * Reads the files of any tar archive. Reading from this stream returns the current file's content.
+ */
+final class TarInputStream extends BulkReadInputStream {
+  private static final char GNU_LONG_NAME = 'L';
+  private static final int MAX_NAME_BYTES = 8 << 10;
+  private static final Pattern PAX_PATH = Pattern.compile("(?m)^\\d+ path=(.*)$");
+
+  private final InputStream archive;
+  private long remaining;
+  private long padding;
+
+  TarInputStream(InputStream archive) {
+    this.archive = archive;
+  }
+
+  /** Goes to the next regular file, and returns its name. */
+  Optional<String> next() throws IOException {
+    Optional<String> longName = Optional.empty();
+    while (true) {
+      transferTo(OutputStream.nullOutputStream());
+      readFully((int) padding);
+      byte[] block = readFully(TarHeader.BLOCK_BYTES);
+      if (TarHeader.isZero(block)) {
+        return Optional.empty();
+      }
+      TarHeader header = TarHeader.parse(block, "a file");
+      remaining = header.sizeBytes();
+      padding = -remaining & (TarHeader.BLOCK_BYTES - 1);
+      if (header.type() == TarHeader.REGULAR) {
+        return Optional.of(longName.orElse(header.name()));
+      }
+      String text = new String(readNBytes(MAX_NAME_BYTES), StandardCharsets.UTF_8);
+      longName =
+          header.type() == GNU_LONG_NAME
+              ? Optional.of(text.replace("\0", ""))
+              : PAX_PATH.matcher(text).results().map(path -> path.group(1)).findFirst();
+    }
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    if (remaining == 0) {
+      return length == 0 ? 0 : -1;
+    }
+    int count = archive.read(buffer, offset, (int) Math.min(length, remaining));
+    if (count < 0) {
+      throw new EOFException();
+    }
+    remaining -= count;
+    return count;
+  }
+
+  private byte[] readFully(int length) throws IOException {
+    byte[] bytes = archive.readNBytes(length);
+    if (bytes.length < length) {
+      throw new EOFException();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,168 @@
+package vaultsnapshot.recovery.inspect.usage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * Maps the storage entries of KV engines to the parent paths of their secrets. Entries must arrive
+ * in the order of their storage keys.
+ */
+final class KvPathPrefixes {
+  /** The KV engines, by storage prefix. */
+  private final Map<String, Engine> engines = new HashMap<>();
+
+  /**
+   * The parent paths of the secrets in the KV v2 engine being read. Each secret version refers to
+   * its parent path by an index into this list.
+   */
+  private final List<KvPathPrefix> folders = new ArrayList<>();
+
+  private final KvVersionPrefixes versions;
+
+  /**
+   * The storage prefix of the engine whose secrets are in {@link #folders} and {@link #versions}.
+   */
+  private String currentEngine = "";
+
+  private final MessageDigest sha256 = Sha256.newDigest();
+
+  /**
+   * A KV engine.
+   *
+   * @param metadataPrefix the storage prefix of the entries that contain secret names, which in KV
+   *     v2 are the metadata entries
+   * @param dataPrefix the storage prefix of the entries that contain the values of KV v2 versions
+   */
+  private record Engine(
+      Namespace namespace,
+      KvMount mount,
+      String path,
+      String metadataPrefix,
+      String dataPrefix,
+      String salt) {}
+
+  /**
+   * Creates a mapping that knows no engines yet.
+   *
+   * @param scratch an empty temporary file, which the caller closes
+   */
+  KvPathPrefixes(StagedFile scratch) {
+    versions = new KvVersionPrefixes(scratch);
+  }
+
+  /**
+   * Registers a mount if it is a KV engine, so that its storage entries can be mapped.
+   *
+   * @param prefix the path of the mount's namespace with a trailing slash; empty for the root
+   *     namespace
+   */
+  void add(Namespace namespace, Mount mount, String prefix) throws IOException {
+    Optional<KvMount> found = KvMount.of(mount, namespace);
+    if (found.isPresent() && !mount.isAuthMethod()) {
+      KvMount kv = found.get();
+      String salt = kv.isVersioned() ? salt(namespace, kv) : "";
+      engines.put(
+          namespace.storagePrefixOf(mount),
+          new Engine(
+              namespace,
+              kv,
+              prefix + mount.path(),
+              kv.listingStoragePrefix(),
+              kv.dataStoragePrefix() + "versions/",
+              salt));
+    }
+  }
+
+  private static String salt(Namespace namespace, KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
+      return reader.find(mount.dataStoragePrefix() + "salt")
+          ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
+          : "";
+    }
+  }
+
+  /**
+   * Returns the parent path, at most two levels deep, of the KV secret that a storage entry belongs
+   * to. Returns empty for other entries and top-level secrets.
+   *
+   * @param mountPrefix the storage prefix of the entry's mount
+   * @param key the entry's storage key
+   */
+  Optional<KvPathPrefix> visitEntry(String mountPrefix, String key, EntryReader entry)
+      throws IOException {
+    Engine engine = engines.get(mountPrefix);
+    if (engine == null) {
+      return Optional.empty();
+    }
+    // In KV v1, the storage key contains the secret's name. A KV v2 engine still has such entries
+    // while it is being upgraded.
+    if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().dataStoragePrefix())) {
+      return KvPathPrefix.ofSecret(engine.path(), key.substring(mountPrefix.length()));
+    }
+    if (!mountPrefix.equals(currentEngine)) {
+      currentEngine = mountPrefix;
+      folders.clear();
+      versions.clear();
+    }
+    if (key.startsWith(engine.dataPrefix())) {
+      return prefixOfVersion(key, engine.dataPrefix().length());
+    }
+    return key.startsWith(engine.metadataPrefix())
+        ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the parent path of a KV v2 secret, and remembers it for the data entries of the
+   * secret's versions, which are read later.
+   */
+  private Optional<KvPathPrefix> addSecret(Engine engine, KvMetadata secret) throws IOException {
+    Optional<KvPathPrefix> prefix = KvPathPrefix.ofSecret(engine.path(), secret.name());
+    if (prefix.isPresent()) {
+      // Comparing with the last path is enough to avoid duplicates, because secrets with the same
+      // parent path are adjacent in storage key order.
+      if (folders.isEmpty() || !folders.getLast().equals(prefix.get())) {
+        folders.add(prefix.get());
+      }
+      for (long version : secret.undestroyedVersions()) {
+        byte[] hash = KvVersions.hash(sha256, engine.salt(), secret.name(), version);
+        versions.add(ByteBuffer.wrap(hash).getLong(), folders.size() - 1);
+      }
+    }
+    return prefix;
+  }
+
+  /**
+   * Finds the parent path of a KV v2 version's secret by the first 64 bits of the hash in the
+   * version's storage key. That key has a slash after the hash's first three hex digits.
+   *
+   * @param start the index in the storage key at which the hash begins
+   */
+  private Optional<KvPathPrefix> prefixOfVersion(String key, int start) throws IOException {
+    long hash;
+    try {
+      hash =
+          HexFormat.fromHexDigitsToLong(key, start, start + 3) << 52
+              | HexFormat.fromHexDigitsToLong(key, start + 4, start + 17);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException noHash) {
+      return Optional.empty();
+    }
+    return versions.find(hash).map(folders::get);
+  }
+}

@@ -1,0 +1,55 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.products.PolicyText;
+
+/** Finds the ACL policies that have a {@code deny} rule. Losing one can open access. */
+public final class DenyingPolicies {
+  static final DenyingPolicies NONE = new DenyingPolicies(Set.of());
+
+  private final Set<FullPath> paths;
+
+  private DenyingPolicies(Set<FullPath> paths) {
+    this.paths = paths;
+  }
+
+  /** Judges the policies as they will be after these writes, so that a repeated merge agrees. */
+  static DenyingPolicies afterWrites(MergeResult writes, ClusterState now) {
+    Map<String, StoredItem> items = new HashMap<>(now.items());
+    for (WantedWrite write : writes.wantedWrites()) {
+      if (write instanceof WantedWrite.Item item) {
+        item.wanted().ifPresent(wanted -> items.put(wanted.id(), wanted));
+      }
+    }
+    return new DenyingPolicies(
+        items.values().stream()
+            .filter(item -> PolicyText.of(item.fields()).denies())
+            .map(item -> new FullPath(item.path()))
+            .collect(Collectors.toSet()));
+  }
+
+  /** Returns those of these policies that have a {@code deny} rule in a snapshot's namespace. */
+  public static Set<PolicyName> among(Set<PolicyName> names, Namespace namespace)
+      throws IOException {
+    Map<String, JsonObject> stored = names.isEmpty() ? Map.of() : namespace.readPolicies(names);
+    return PolicyName.allOf(
+        stored.entrySet().stream()
+            .filter(policy -> PolicyText.of(policy.getValue()).denies())
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  boolean contains(NamespacedMount mount, PolicyName policy) {
+    return paths.contains(policy.pathIn(mount.namespace()));
+  }
+}

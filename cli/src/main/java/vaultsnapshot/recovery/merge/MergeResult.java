@@ -1,0 +1,165 @@
+package vaultsnapshot.recovery.merge;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.WriteTimes;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
+
+/**
+ * The result of the three-way merge: the writes still needed to revert an incident, and the changes
+ * that aren't reverted, for example because that would lose later work. The merge runs before the
+ * writes to make the plan, and again afterwards to verify the result.
+ *
+ * <p>Items that the incident added are kept. An item that the incident deleted and recreated is
+ * replaced by the original, unless it was edited afterwards.
+ */
+public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange> unreverted) {
+  static final MergeResult NOTHING = new MergeResult(List.of(), List.of());
+
+  /**
+   * Computes the writes that revert the selected changes, from the cluster's states before the
+   * incident, after it, and now.
+   */
+  public static MergeResult of(ThreeStates states, UndoSelection selection) {
+    MergeResult mounts = new MountMerge(states, selection).run();
+    // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
+    // that are recovered.
+    Set<String> recoveredMountUuids =
+        mounts.wantedWrites().stream()
+            .filter(WantedWrite.WholeMount.class::isInstance)
+            .map(mount -> mount.item().id())
+            .collect(Collectors.toSet());
+    MergeResult items = new ItemMerge(states, selection).run();
+    DenyingPolicies denyingPolicies =
+        states.mode.revertsEarlierRun()
+            ? DenyingPolicies.afterWrites(items, states.now)
+            : DenyingPolicies.NONE;
+    return join(Stream.of(
+            mounts,
+            new SettingsMerge(states, selection).run(),
+            new QuotaMerge(states, selection, recoveredMountUuids).run(),
+            items,
+            new SecretMerge(states, selection).run(),
+            join(
+                states.before.identities().keySet().stream()
+                    .map(prefix -> states.oldMountIn(prefix).orElseThrow())
+                    .map(mount ->
+                        IdentityMerge.of(
+                                states,
+                                mount,
+                                selection,
+                                IdentityMergeOptions.UNDO,
+                                recoveredMountUuids,
+                                denyingPolicies)
+                            .mergeResult()))))
+        .withOneEntryPerDeletedNamespace();
+  }
+
+  private MergeResult withOneEntryPerDeletedNamespace() {
+    Set<FullPath> named =
+        unreverted.stream()
+            .filter(
+                unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED)
+            .flatMap(namespace -> namespace.details().stream())
+            .map(FullPath::new)
+            .collect(Collectors.toSet());
+    List<UnrevertedChange> rest = new ArrayList<>(unreverted);
+    rest.removeIf(unrevertedChange ->
+        unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED
+            && unrevertedChange.item().path().selfAndParents().stream().anyMatch(named::contains));
+    return new MergeResult(wantedWrites, List.copyOf(rest));
+  }
+
+  /**
+   * Downgrades a KV secret's "edited later" conflict to an informational note, if the secret's
+   * writes between the two snapshots were all outside the time window that the user gave. Those
+   * writes aren't part of the incident. A deleted secret remains a conflict.
+   */
+  public MergeResult downgradingEditsOutsideWindow(
+      ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
+    return new MergeResult(
+        wantedWrites,
+        unreverted.stream()
+            .map(unrevertedChange -> {
+              WriteTimes times =
+                  writeTimes.getOrDefault(unrevertedChange.item().path(), WriteTimes.UNKNOWN);
+              return unrevertedChange.reason() == MergeSkipReason.EDITED_LATER
+                      && times.areOutsideWindow()
+                      && hasValue(states.after, unrevertedChange.item())
+                      && hasValue(states.now, unrevertedChange.item())
+                  ? new UnrevertedChange(
+                      unrevertedChange.item(),
+                      MergeSkipReason.EDITED_OUTSIDE,
+                      times.all().stream()
+                          .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                          .toList())
+                  : unrevertedChange;
+            })
+            .toList());
+  }
+
+  private static boolean hasValue(ClusterState state, ItemRef secret) {
+    return state.secret(secret.id()).flatMap(SecretState::hash).isPresent();
+  }
+
+  public static MergeResult join(Stream<MergeResult> parts) {
+    List<WantedWrite> wanted = new ArrayList<>();
+    List<UnrevertedChange> unreverted = new ArrayList<>();
+    parts.forEachOrdered(part -> {
+      wanted.addAll(part.wantedWrites);
+      unreverted.addAll(part.unreverted);
+    });
+    return new MergeResult(List.copyOf(wanted), List.copyOf(unreverted));
+  }
+
+  static MergeResult ofWrite(WantedWrite write) {
+    return new MergeResult(List.of(write), List.of());
+  }
+
+  static MergeResult ofUnreverted(ItemRef item, MergeSkipReason reason, String... details) {
+    return new MergeResult(
+        List.of(), List.of(new UnrevertedChange(item, reason, List.of(details))));
+  }
+
+  /** Returns the write and the conflicts that follow from the merge of an item's fields. */
+  static MergeResult ofFields(ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
+    return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)
+        .withUnrevertedIfAny(item, MergeSkipReason.EDITED_LATER, apiNames(result.conflicts()))
+        .withUnrevertedIfAny(
+            item, MergeSkipReason.EDITED_BESIDE, apiNames(result.laterEditsInSameUnit()))
+        .withUnrevertedIfAny(
+            item, MergeSkipReason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
+        .withUnrevertedIfAny(
+            item, MergeSkipReason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));
+  }
+
+  static List<String> apiNames(List<String> fields) {
+    return fields.stream().map(FieldRules::planName).toList();
+  }
+
+  /**
+   * Returns this merge with one more unreverted change and its reason. If the details are empty, it
+   * returns this merge unchanged.
+   */
+  MergeResult withUnrevertedIfAny(ItemRef item, MergeSkipReason reason, List<String> details) {
+    return details.isEmpty() ? this : plus(List.of(new UnrevertedChange(item, reason, details)));
+  }
+
+  public MergeResult plus(List<UnrevertedChange> others) {
+    return new MergeResult(
+        wantedWrites, Stream.concat(unreverted.stream(), others.stream()).toList());
+  }
+
+  /** Returns whether nothing is left to write, and no unreverted change counts as a failure. */
+  public boolean isDone() {
+    return wantedWrites.isEmpty() && unreverted.stream().noneMatch(UnrevertedChange::isFailure);
+  }
+}

@@ -1,0 +1,191 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * One write that the merge has decided on. A write holds the state that it expects the item to
+ * have, and isn't made if the item has changed by then. An empty expected or wanted state means
+ * that the item doesn't exist.
+ */
+public sealed interface WantedWrite {
+  ItemRef item();
+
+  /** Returns the namespace that this write goes to, without a trailing slash. */
+  default String namespace() {
+    return switch (this) {
+      case WholeMount write -> write.original().namespace();
+      case Move write -> write.current().namespace();
+      case Settings write -> write.mount().namespace();
+      case Item write -> write.mount().namespace();
+      case KvSecret write -> write.mount().namespace();
+      case EntityOrGroup write -> write.mount().mount().namespace();
+      case FollowUp write -> write.mount().namespace();
+      case Quota _ -> "";
+    };
+  }
+
+  /**
+   * Recovers a deleted mount with its storage records.
+   *
+   * @param successor the mount that has since been enabled at the same path and must make room, if
+   *     any
+   * @param waitsForMove whether the original path is free only after another mount has moved back
+   *     to its own old path
+   */
+  record WholeMount(
+      ItemRef item, NamespacedMount original, Optional<MountState> successor, boolean waitsForMove)
+      implements WantedWrite {}
+
+  /** Moves a mount back to the path that it had before the incident. */
+  record Move(ItemRef item, NamespacedMount current, NamespacedMount original)
+      implements WantedWrite {}
+
+  /**
+   * Reverts a mount's tune settings, a KV v2 engine's configuration, or the autopilot settings.
+   *
+   * @param mount the mount in the running cluster, which is {@code sys/} for autopilot
+   */
+  record Settings(
+      ItemRef item, RecordType type, NamespacedMount mount, JsonObject current, JsonObject wanted)
+      implements WantedWrite {
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * Reverts or recreates a rate limit quota.
+   *
+   * @param limitedMount the mount that the quota applied to before the incident, or empty if it
+   *     wasn't limited to a mount
+   */
+  record Quota(
+      ItemRef item,
+      Optional<StoredItem> current,
+      StoredItem wanted,
+      Optional<NamespacedMount> limitedMount)
+      implements WantedWrite {}
+
+  /**
+   * Reverts or recreates a role, user, key, policy or the like.
+   *
+   * @param mount the item's mount in the running cluster
+   * @param current what the running cluster has now: the item itself, or a newer item that it
+   *     replaces
+   * @param wanted the item to write, or empty if settings are reset to their defaults
+   * @param revertsCredentials whether the item gets the passwords and keys of {@code wanted},
+   *     instead of keeping its current ones
+   */
+  record Item(
+      ItemRef item,
+      NamespacedMount mount,
+      Optional<StoredItem> current,
+      Optional<StoredItem> wanted,
+      boolean revertsCredentials)
+      implements WantedWrite {
+    public StoredItem wantedOrCurrent() {
+      return wanted.or(() -> current).orElseThrow();
+    }
+  }
+
+  /**
+   * Reverts or recreates a KV secret.
+   *
+   * @param mount the secret's engine in the running cluster
+   * @param revertsValue whether the write restores the secret's value from before the incident, and
+   *     not only its metadata settings
+   */
+  record KvSecret(
+      ItemRef item,
+      NamespacedMount mount,
+      Optional<SecretState> current,
+      SecretState old,
+      boolean revertsValue,
+      JsonObject settings)
+      implements WantedWrite {
+    public boolean isFromDestroyedVersion() {
+      return revertsValue
+          && current
+              .filter(now -> now.destroyedVersions().contains(Long.toString(old.version())))
+              .isPresent();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * Reverts, recreates or removes an entity or group. A removal is listed under the path of the
+   * original that replaces the removed entity or group.
+   *
+   * @param revertsMfaSecrets whether the entity gets the MFA secrets that it had before the
+   *     incident
+   */
+  record EntityOrGroup(
+      ItemRef item,
+      MountState mount,
+      Optional<Identity> current,
+      Optional<Identity> wanted,
+      boolean revertsMfaSecrets)
+      implements WantedWrite {
+    /** Returns the path before the write, or the path at which the entity or group is recreated. */
+    public FullPath currentPath() {
+      return current.map(now -> mount.path().resolve(now.path())).orElse(item.path());
+    }
+
+    /**
+     * Converts this write to a change of the identity store, labeled with the path that the user
+     * sees.
+     */
+    public IdentityChange asChange(String shownPath) {
+      return new IdentityChange(shownPath, mount.storagePrefix(), item.id(), current, wanted);
+    }
+  }
+
+  /**
+   * An API request that reverts a side effect of the incident, such as a missing CRL or a scheduled
+   * deletion. Reverting the item's own data doesn't fix such effects.
+   */
+  sealed interface FollowUp extends WantedWrite {
+    /** Returns the item's mount in the running cluster. */
+    NamespacedMount mount();
+  }
+
+  /** The last step of recovering an item, which an earlier, interrupted run may have missed. */
+  sealed interface Repair extends FollowUp {}
+
+  /**
+   * Checks in the service accounts of a recovered LDAP library, which rotates their passwords. The
+   * recovery leaves them checked out until then.
+   */
+  record CheckIn(ItemRef item, NamespacedMount mount, String library) implements Repair {}
+
+  /** Rebuilds the CRL of a recovered CA. */
+  record RebuildCrl(ItemRef item, NamespacedMount mount) implements Repair {}
+
+  /** Rotates a recovered static role, so that the external system accepts its password. */
+  record RotatePassword(ItemRef item, NamespacedMount mount, String role) implements Repair {}
+
+  /**
+   * Cancels the deletion of KV versions that the incident's {@code delete_version_after} has
+   * scheduled.
+   *
+   * @param deletionTimes the scheduled deletion times, by version number
+   */
+  record CancelDeletions(
+      ItemRef item, NamespacedMount mount, String secret, Map<Long, Instant> deletionTimes)
+      implements FollowUp {}
+}

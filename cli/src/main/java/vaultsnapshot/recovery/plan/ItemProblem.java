@@ -1,0 +1,272 @@
+package vaultsnapshot.recovery.plan;
+
+/**
+ * The codes of the notes on why an item can't be written, or won't work afterwards. Reasons that
+ * come from the three-way merge are in {@link MergeSkipReason}.
+ */
+public enum ItemProblem implements Note.Code {
+  /**
+   * An error occurred, in Vault or while reading a snapshot. The note's value is the error message.
+   */
+  ERROR,
+  /** The snapshot has nothing at the requested path. */
+  NOT_IN_SNAPSHOT,
+  /** Tells the user how to type a path that wasn't found. */
+  PATH_SYNTAX,
+  /**
+   * Suggests alternatives for a path that the snapshot lacks. The note's paths are the most similar
+   * ones in the snapshot, and its value is the number of further paths that aren't listed.
+   */
+  SIMILAR_PATHS,
+  /**
+   * Suggests alternatives for a path that the snapshot lacks. The note's paths are items in the
+   * snapshot whose paths end in the same segment.
+   */
+  SAME_NAME_ELSEWHERE,
+  /**
+   * The requested path is only a part of an item, such as a role's {@code role-id}. The note's path
+   * is the whole item.
+   */
+  PART_OF_ITEM,
+  /** The requested path is empty in the snapshot. */
+  EMPTY_IN_SNAPSHOT,
+  /** Only {@code restore} can bring back tokens and their cubbyholes. */
+  TOKENS_NEED_RESTORE,
+  /**
+   * All KV secrets under the requested path are soft-deleted in the snapshot. The note's value is
+   * their number.
+   */
+  ONLY_DELETED_SECRETS,
+  /**
+   * The requested path is a whole namespace. If the cluster lacks it, the note's paths are what can
+   * be recovered after recreating it.
+   */
+  IS_NAMESPACE,
+  /** The path's namespace doesn't exist, or the token can't use it. */
+  NAMESPACE_UNAVAILABLE,
+  /** The storage record belongs to no mount, so only {@code restore} can bring it back. */
+  OUTSIDE_MOUNTS,
+  /** Nothing under the path can be recovered by itself, only with its whole mount. */
+  NO_SINGLE_ITEMS,
+  /**
+   * An SSH engine's {@code config/ca} can't be selected by that path, because OpenBao stores the CA
+   * as an issuer. The note's path is the SSH mount.
+   */
+  SSH_CA_IS_ISSUER,
+  /** The write would replace a current value, and {@code --overwrite} wasn't given. */
+  NEEDS_OVERWRITE,
+  /**
+   * Vault still has the wanted version of a KV secret, so the snapshot may not be needed. The
+   * note's three values are the version number, whether that version must be undeleted, and whether
+   * the secret must be rolled back to it.
+   */
+  VERSION_STILL_HELD,
+  /** The snapshot's KV secret lacks chosen fields. The note's values are their names. */
+  FIELDS_NOT_IN_SNAPSHOT,
+  /** The cluster's KV version lacks chosen fields. The note's values are their names. */
+  FIELDS_NOT_IN_VERSION,
+  /**
+   * Single fields can't be written, because the KV secret's current value is deleted or unreadable.
+   */
+  NO_CURRENT_VALUE,
+  /** The chosen KV version is soft-deleted. The note's value is its number. */
+  LIVE_VERSION_DELETED,
+  /**
+   * The cluster has no data for the chosen KV version. The note's value is its number. If the
+   * secret has no version at all, the note also has its path.
+   */
+  LIVE_VERSION_MISSING,
+  /** The item needs a mount that no longer exists. The note's path is the mount. */
+  MOUNT_MISSING,
+  /**
+   * The item can't be recovered by itself, because its original mount is gone, and a new mount at
+   * the same path has other internal keys. The note's path is the mount.
+   */
+  MOUNT_REPLACED,
+  /** The item's mount has moved to another namespace since the snapshot. */
+  MOUNT_IN_OTHER_NAMESPACE,
+  /**
+   * The mount can't move back, because another mount has taken its original path. The note's path
+   * is the moved mount's current path.
+   */
+  MOUNT_PATH_TAKEN,
+  /**
+   * An auth method that must make room has roles or users. The note's paths are those items,
+   * starting with the ones that the snapshot lacks.
+   */
+  DISPLACES_LOGINS,
+  /**
+   * The mount's type has changed, which Vault can't revert. The note's values are the old and the
+   * current type.
+   */
+  MOUNT_TYPE_CHANGED,
+  /**
+   * The mount needs a plugin that isn't registered in the cluster. The note's value names the
+   * plugin.
+   */
+  PLUGIN_MISSING,
+  /** The token can't list the cluster's plugins. */
+  PLUGINS_UNREADABLE,
+  /** The snapshot was taken during a pause, so it lacks the real rate limit quotas. */
+  QUOTA_FROM_PAUSE,
+  /**
+   * The quota can't be recovered, because its mount is no longer at the path in the quota's storage
+   * record. The note's path is that outdated mount path.
+   */
+  QUOTA_MOUNT_MOVED,
+  /** The item is a workflow, and the cluster doesn't run OpenBao. */
+  NEEDS_OPENBAO,
+  /**
+   * Vault's API can't unset a field, so reverting it needs {@code --exact}. The note's value is the
+   * field's name.
+   */
+  NEEDS_EXACT,
+  /** Another transit key has the name. The note can have the value {@link #IN_OTHER_MOUNT}. */
+  DIFFERENT_KEY,
+  /**
+   * Old versions of a transit key were trimmed after the snapshot. The note's value is the key's
+   * oldest remaining version.
+   */
+  KEY_TRIMMED,
+  /**
+   * Some fields, such as a username or URL, aren't reverted because their old values may not work
+   * with the item's current password or key. The note's values are their names.
+   */
+  ACCOUNT_KEPT,
+  /** The AppRole's original role ID now belongs to another role. */
+  ROLE_ID_TAKEN,
+  /**
+   * Another LDAP library or static role now manages one of this library's service accounts. The
+   * note's path is that library or role.
+   */
+  LIBRARY_ACCOUNT_TAKEN,
+  /** Another item now has this item's original name. */
+  NAME_IN_USE,
+  /** Another CA now has this issuer's name. */
+  ISSUER_NAME_IN_USE,
+  /** The item uses a PKI issuer that the cluster no longer has. The note's path is the issuer. */
+  ISSUER_MISSING,
+  /** The CA was revoked after the snapshot, and revocations are never reverted. */
+  ISSUER_REVOKED,
+  /**
+   * The CA's parent has revoked it since the snapshot. The note's path is the PKI engine of the
+   * parent CA.
+   */
+  REVOKED_BY_PARENT,
+  /** The entity or group was deleted, and a different one now has its name. */
+  IDENTITY_RECREATED,
+  /** The alias belongs to an entity that no longer exists. */
+  ENTITY_MISSING,
+  /**
+   * An identity alias can't be recovered, because it would conflict with another alias. The note's
+   * paths are the other alias's entity or group, and its auth method.
+   */
+  ALIAS_IN_USE,
+  /**
+   * Adding a group back to its former parent would create a membership cycle. The note's path is
+   * the parent.
+   */
+  GROUP_CYCLE,
+  /**
+   * The write is refused, because it would replace a working reference with an ID that no longer
+   * exists. The note's path is the item that had this ID, and its value is that item's {@code
+   * IdOwner.Kind}.
+   */
+  BREAKS_REFERENCE,
+  /**
+   * The item refers to an ID that no longer exists, so the reference won't work. The note's path is
+   * the item that had this ID, and its value is that item's {@code IdOwner.Kind}.
+   */
+  DEAD_REFERENCE,
+  /**
+   * The item doesn't work without another item, which it refers to by name and which no longer
+   * exists. The note's path is the missing item.
+   */
+  DEPENDENCY_MISSING,
+  /**
+   * Giving the item its original ID back would break references to its current ID. The note's paths
+   * are the items with such references.
+   */
+  ID_IN_USE,
+  /**
+   * The run would delete or disable the entity of the command's own token. The note's value is the
+   * entity's name.
+   */
+  TOKEN_LOSES_ENTITY,
+  /**
+   * Moving or replacing an auth method would revoke the command's own token. The note's path is the
+   * auth method.
+   */
+  TOKEN_LOSES_MOUNT,
+  /**
+   * The run would change the entity of the command's own token. The note's value is the entity's
+   * name.
+   */
+  TOKEN_ENTITY_CHANGES,
+  /**
+   * The run would change a policy of the command's own token. The note's value is the policy's
+   * name.
+   */
+  TOKEN_POLICY_CHANGES,
+  /**
+   * The command's own token would lose a policy that it has through a group. The note's value is
+   * the policy's name.
+   */
+  TOKEN_LOSES_POLICY,
+  /**
+   * The command's own token would gain a policy that restricts it, through a group or because the
+   * run recreates it. The note's value is the policy's name.
+   */
+  TOKEN_GAINS_DENIAL,
+  /**
+   * A write would leave the command's own token with only the default policy, while other writes
+   * must still follow. The note's paths are those that this write changes.
+   */
+  TOKEN_LOCKED_OUT,
+  /** Moving the auth method may revoke the operator's token, whose parent is unknown. */
+  TOKEN_PARENT_UNKNOWN,
+  /**
+   * Advises a root or orphan token, after the notes on how the operator's token would lose access.
+   */
+  NEEDS_OTHER_TOKEN,
+  /** The item still differs from the snapshot after its write. */
+  STILL_DIFFERS,
+  /**
+   * The change wasn't written, because it is only safe after another write, which failed. The
+   * note's path is that of the failed write.
+   */
+  BLOCKED,
+  /** The item's write failed, and the run didn't change the item. */
+  UNTOUCHED,
+  /** The run changed the item, but didn't finish it. */
+  PARTLY_WRITTEN,
+  /** The item may or may not have been written. */
+  STATE_UNKNOWN,
+  /** A write got no response from Vault, and may be applied after the run has read the item. */
+  MAY_STILL_ARRIVE,
+  /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
+  WRITTEN_MEANWHILE,
+  /**
+   * The run created an entity or group but couldn't finish it, so the user must delete it and
+   * retry. The note's path is the one to delete.
+   */
+  DELETE_AND_RETRY,
+  /**
+   * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is
+   * the secret's undelete endpoint, and its values are the version numbers.
+   */
+  UNDELETE_MANUALLY,
+  /** A second run may skip this item unless it has {@code --overwrite}. */
+  RETRY_WITH_OVERWRITE,
+  /** The item no longer matches the saved plan. */
+  CHANGED_SINCE_SAVED,
+  /** The item now needs to be recovered too, but the saved plan doesn't list it. */
+  NOT_IN_SAVED_PLAN,
+  /** The item's write now depends on a change that the saved plan doesn't list. */
+  NEEDS_UNLISTED_CHANGE,
+  /** The item's write now needs a pause, but didn't when the plan was saved. */
+  NEEDS_NEW_PAUSE;
+
+  /** Marks a key that no pause can replace, because its mount isn't the snapshot's. */
+  public static final String IN_OTHER_MOUNT = "other-mount";
+}

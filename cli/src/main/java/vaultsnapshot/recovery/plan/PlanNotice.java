@@ -1,0 +1,180 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.List;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+
+/** The codes of the notes that are caveats about a mount, or about a whole plan or result. */
+public enum PlanNotice implements Note.Code {
+  /** The snapshots of an undo span a longer period than the user asked for. */
+  WIDER_THAN_REQUESTED,
+  /**
+   * The undo reverts an earlier {@code recover} or {@code undo}, which wrote every line of the
+   * {@code --paths} file.
+   */
+  REVERTS_RUN,
+  /**
+   * The undo of an earlier run changes entities, groups, policies, or the policies of a user or
+   * role, but keeps such items that the run created. The note's paths are those that it keeps.
+   */
+  CREATED_ACCESS_MAY_WIDEN,
+  /**
+   * The server was upgraded between the two snapshots. The note's values are the old and the new
+   * version.
+   */
+  SERVER_UPGRADED,
+  /** The snapshot has the cluster's ID, but none of its keys. */
+  UNPROVEN_CLUSTER_ID,
+  /**
+   * A later snapshot has a more recent copy of a deleted mount or transit key than the plan
+   * recovers. The note's path is that mount or key, and its value is the last snapshot that
+   * contains it.
+   */
+  NEWER_SNAPSHOT,
+  /**
+   * The plan recreates items with older values than a plan that the user has declined. The note's
+   * paths are those items, and its value is the declined plan's snapshot.
+   */
+  OUTDATED_ITEMS,
+  /**
+   * The user has declined an earlier plan that would have recreated some items, and this plan
+   * doesn't recreate them. The note's paths are those items, and its value is the declined plan's
+   * snapshot.
+   */
+  ITEMS_LEFT_BEHIND,
+  /**
+   * The plan overwrites items without {@code --overwrite}, because the user typed their exact
+   * paths.
+   */
+  OVERWRITE_ASSUMED,
+  /**
+   * The plan takes a KV version from Vault's own history, chosen by its date without decrypting the
+   * snapshot. The note's values are the version number and the time when it was written.
+   */
+  VERSION_CHOSEN_BY_DATE,
+  /** The entities, groups and CAs that the plan recreates get new IDs. */
+  NEW_IDS,
+  /** Follows {@link #NEW_IDS} if {@code --exact} would keep the original IDs. */
+  EXACT_KEEPS_IDS,
+  /**
+   * The plan enables a missing secrets engine. The note's path is the mount, and its value is the
+   * equivalent {@code vault secrets enable} command.
+   */
+  ENABLES_ENGINE,
+  /**
+   * The plan writes the items into a new secrets engine that has replaced the original at the same
+   * path. The note's path is the mount.
+   */
+  DIFFERENT_ENGINE,
+  /**
+   * The requested items are compared and written at their mount's new path, which is the note's
+   * path.
+   */
+  FOLLOWS_MOVED_MOUNT,
+  /**
+   * A KV engine's {@code delete_version_after} deletes versions sooner than in the snapshot, and
+   * the plan doesn't revert it. The note's path is the engine's {@code config}.
+   */
+  KV_EXPIRY_CHANGED,
+  /**
+   * A mount is KV v1 in the snapshot, and KV v2 now. The note's paths are the mount, and a path for
+   * a copy of it.
+   */
+  WAS_KV_V1,
+  /**
+   * A KV engine is recovered through the API, so it lacks older versions and soft-deleted secrets.
+   * The note's path is the mount. The note has the value {@code other-namespace} if {@code --whole}
+   * can't avoid this, because the original namespace is gone.
+   */
+  WITHOUT_KV_HISTORY,
+  /**
+   * A PKI engine is recovered through the API, so it lacks its CRL, issued certificates and issuer
+   * IDs. The note's path is the mount, and its optional value is the same as for {@link
+   * #WITHOUT_KV_HISTORY}.
+   */
+  WITHOUT_PKI_HISTORY,
+  /**
+   * A transit engine is recovered through the API, so it lacks its wrapping key for key imports.
+   * The note's path is the mount, and its optional value is the same as for {@link
+   * #WITHOUT_KV_HISTORY}.
+   */
+  WITHOUT_WRAPPING_KEY,
+  /**
+   * Entire mounts get the contents that they had in the snapshot, including anything that was
+   * revoked since. If all of them are Kubernetes, JWT or OIDC auth methods, which store no user
+   * credentials, the note's values are their types. Otherwise it has no values.
+   */
+  WHOLE_MOUNTS,
+  /** A recovered database engine has the snapshot's root passwords, which may be outdated. */
+  DATABASE_PASSWORDS,
+  /**
+   * The {@code undo} command has kept items that were added since the snapshot from before the
+   * incident. The note's paths are those items.
+   */
+  ADDED_SINCE,
+  /**
+   * Some items keep passwords or keys that differ from those before the incident. The note's paths
+   * are those items.
+   */
+  CREDENTIALS_CHANGED_SINCE,
+  /**
+   * The {@code undo} command hasn't revoked the secret IDs and tokens that were issued since the
+   * snapshot from before the incident. The note's values are the number of secret IDs and the
+   * number of tokens.
+   */
+  ISSUED_SINCE,
+  /**
+   * Unexpired tokens disappeared between the two snapshots, and can't be recovered. The note's
+   * value is their number.
+   */
+  TOKENS_REVOKED,
+  /**
+   * A mount already exists, so {@code --whole} doesn't replace it, and its items are compared one
+   * by one. The note's path is the mount.
+   */
+  ALREADY_MOUNTED,
+  /**
+   * Some changes could take access away from the token that runs the command. The note's paths are
+   * those of the changes.
+   */
+  AFFECTS_OWN_TOKEN,
+  /**
+   * The plan attaches policies that don't exist, which can lock users out. The note's paths are the
+   * missing policies.
+   */
+  POLICIES_MISSING,
+  /**
+   * The plan recreates logins without the entities that restricted them. The note's paths are those
+   * entities.
+   */
+  RESTRICTIONS_MISSING,
+  /**
+   * Failed writes have blocked other access changes. The note's paths are those of the failed
+   * writes.
+   */
+  ACCESS_CHANGES_BLOCKED,
+  /** The pause may have overwritten writes that Vault accepted meanwhile. */
+  LOST_WRITES,
+  /** After the pause, clients may still be blocked, or get outdated data. */
+  CLUSTER_NEEDS_ATTENTION;
+
+  /** Marks a loss that {@code --whole} can't avoid, because the original namespace is gone. */
+  public static final String IN_OTHER_NAMESPACE = "other-namespace";
+
+  /** Returns the caveats of recovering these mounts as a whole. */
+  public static List<Note> ofWholeMounts(List<NamespacedMount> mounts) {
+    if (mounts.isEmpty()) {
+      return List.of();
+    }
+    List<String> types =
+        mounts.stream().map(mount -> mount.entry().typeWithoutNsPrefix()).distinct().toList();
+    if (mounts.stream()
+        .allMatch(mount ->
+            mount.entry().isAuthMethod()
+                && mount.entry().typeWithoutNsPrefix().matches("kubernetes|jwt|oidc"))) {
+      return List.of(WHOLE_MOUNTS.noteWithValues(types));
+    }
+    return mounts.stream().anyMatch(mount -> mount.entry().type().equals("database"))
+        ? List.of(WHOLE_MOUNTS.note(), DATABASE_PASSWORDS.note())
+        : List.of(WHOLE_MOUNTS.note());
+  }
+}

@@ -1,0 +1,44 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.RetainedVersion;
+
+/**
+ * Checks, without decrypting a snapshot, whether Vault's own version history still has the wanted
+ * version of a KV v2 secret.
+ */
+public final class RetainedVersionFinder {
+  private RetainedVersionFinder() {}
+
+  /**
+   * Returns the version that was current at {@code time}, or the version that the user asked for,
+   * if Vault still has it. The result is empty unless the request is for a single secret, without
+   * options such as {@code --overwrite} or {@code --to}.
+   */
+  public static Optional<RetainedVersion> find(RecoveryRequest request, Instant time)
+      throws IOException, InterruptedException {
+    List<WantedPath> paths = request.selection().paths();
+    WantedPath wanted = paths.getFirst();
+    if (request.allows(RecoveryRequest.RecoverOption.WHOLE)
+        || request.overwrite()
+        || paths.size() > 1
+        || !request.selection().excluded().isEmpty()
+        || wanted.isPrefix()
+        || wanted.hasOtherTarget()) {
+      return Optional.empty();
+    }
+    String path = request.displayPath(wanted.path());
+    Optional<LiveMount> engine = LiveMount.find(request.api(), path);
+    if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
+      return Optional.empty();
+    }
+    String name = path.substring(engine.get().path().length());
+    return RetainedVersion.find(engine.get(), name, time, request.version());
+  }
+}

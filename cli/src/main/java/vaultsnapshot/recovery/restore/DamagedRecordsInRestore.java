@@ -1,0 +1,170 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.edit.DroppedLeases;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
+
+/**
+ * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check
+ * that can't run never stops the restore.
+ *
+ * @param snapshotRecordCheck the result of decrypting all of the snapshot's records; empty if that
+ *     check didn't run
+ * @param whySkipped the reason why a check failed although its snapshot was unsealed
+ */
+public record DamagedRecordsInRestore(
+    Optional<RecordCheck> snapshotRecordCheck,
+    KnownDamage inCluster,
+    DroppedLeases droppedLeases,
+    Optional<String> whySkipped) {
+  public static final String SKIP_LEASES_OPTION = "--skip-damaged-leases";
+
+  public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean skipsLeases)
+      throws IOException, InterruptedException {
+    OptionalChecks ofSnapshot = new OptionalChecks();
+    OptionalChecks ofCluster = new OptionalChecks();
+    List<RecordCheck> snapshot = new ArrayList<>();
+    List<DamagedRecord> cluster = new ArrayList<>();
+    ParallelCalls.run(calls -> {
+      calls.add(() ->
+          check(decrypted.current(), ofCluster)
+              .map(RecordCheck::damaged)
+              .ifPresent(cluster::addAll));
+      check(decrypted.snapshot(), ofSnapshot).ifPresent(snapshot::add);
+    });
+    if (skipsLeases && snapshot.isEmpty()) {
+      throw new ExplainedException(
+          "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
+              .formatted(
+                  SKIP_LEASES_OPTION,
+                  ofSnapshot.firstSkipReason().or(decrypted::problem).orElse("")));
+    }
+    List<DamagedRecord> leases =
+        skipsLeases
+            ? snapshot.getFirst().damaged().stream().filter(DamagedRecord::isLease).toList()
+            : List.of();
+    return new DamagedRecordsInRestore(
+        snapshot.stream().findFirst(),
+        new KnownDamage(cluster, true),
+        new DroppedLeases(leases),
+        ofSnapshot.firstSkipReason().or(ofCluster::firstSkipReason));
+  }
+
+  private static Optional<RecordCheck> check(Optional<OpenSnapshot> snapshot, OptionalChecks checks)
+      throws IOException, InterruptedException {
+    return snapshot.isEmpty()
+        ? Optional.empty()
+        : checks.attempt(() -> RecordCheck.of(snapshot.get()));
+  }
+
+  public KnownDamage inSnapshot() {
+    return new KnownDamage(snapshotRecordCheck.map(RecordCheck::damaged).orElse(List.of()), false);
+  }
+
+  /**
+   * Returns views of both snapshots for planning. They hide the leases that the restore drops, and
+   * the other damaged records that planning can do without.
+   */
+  public DecryptedSnapshots withoutDamagedRecords(DecryptedSnapshots decrypted) throws IOException {
+    Optional<OpenSnapshot> source =
+        decrypted.snapshot().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                inSnapshot().hideIn(droppedLeases.removeFrom(decrypted.snapshot().get())));
+    // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
+    // target's root tokens, and a root token without its lease would never expire.
+    DroppedLeases ofTarget =
+        new DroppedLeases(inCluster.records().stream().filter(DamagedRecord::isLease).toList());
+    Optional<OpenSnapshot> target =
+        decrypted.current().isEmpty()
+            ? Optional.empty()
+            : Optional.of(inCluster.hideIn(ofTarget.removeFrom(decrypted.current().get())));
+    return new DecryptedSnapshots(
+        source, target, decrypted.provenance(), decrypted.problem().or(() -> whySkipped));
+  }
+
+  /**
+   * Returns the restore with an archive that lacks the damaged leases, if the user chose to drop
+   * them. Dropping any other record could grant access: a missing policy loses its denials, and a
+   * missing entity lets a disabled user log in.
+   *
+   * @param readable the result of {@link #withoutDamagedRecords}
+   */
+  public PlainRestore dropDamagedLeasesFrom(PlainRestore plain, DecryptedSnapshots readable)
+      throws IOException {
+    if (droppedLeases.leases().isEmpty()) {
+      return plain;
+    }
+    OpenSnapshot source = readable.snapshot().orElseThrow();
+    // Removing leases means sealing new checksums, which would make a forged snapshot look
+    // authentic. So refuse a snapshot that isn't verified.
+    if (!source.isAuthentic()) {
+      throw new ExplainedException(
+          "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
+    }
+    RewrittenArchive archive = DroppedLeases.archiveOf(source);
+    return new PlainRestore(
+        plain.incomingSnapshot(),
+        archive::open,
+        archive.sizeBytes(),
+        plain.report(),
+        plain.keepsRecoveryKeys());
+  }
+
+  /**
+   * Returns the result without its failures for policies whose records were damaged in the
+   * snapshot. The plan listed that damage, and the user accepted it.
+   */
+  public RestoreResult excuseKnownDamageIn(RestoreResult result) {
+    Set<String> paths =
+        inSnapshot().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
+    return new RestoreResult(
+        result.sealed(),
+        result.nodesToRestart(),
+        result.pause(),
+        result.mounts(),
+        result.policies().without(paths));
+  }
+
+  /**
+   * Refuses the restore if it would send a damaged record that can leave the cluster sealed.
+   *
+   * @param carriesRecord tests whether the uploaded archive includes the snapshot's record with a
+   *     given storage key
+   */
+  public void requireSafe(Predicate<String> carriesRecord) throws DamagedArchiveException {
+    List<DamagedRecord> sent =
+        inSnapshot().recordsThatMayBlockUnseal().stream()
+            .filter(record -> carriesRecord.test(record.key()))
+            .filter(record -> !record.isLease() || droppedLeases.leases().isEmpty())
+            .toList();
+    if (sent.isEmpty()) {
+      return;
+    }
+    String alternative =
+        sent.stream().allMatch(DamagedRecord::isLease)
+            ? ", or add %s to restore this one without these leases".formatted(SKIP_LEASES_OPTION)
+            : "";
+    throw DamagedArchiveException.withDamagedRecords(
+        "%s can't be decrypted, which could leave the cluster sealed, even after a restart:\n%s\nThe cluster was not changed. Restore an older snapshot%s (%s)."
+            .formatted(
+                Amounts.count(sent.size(), "record"),
+                DamagedRecord.formatList(sent),
+                alternative,
+                KnownDamage.MANUAL_PAGE));
+  }
+}

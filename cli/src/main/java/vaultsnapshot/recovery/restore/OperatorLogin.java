@@ -1,0 +1,105 @@
+package vaultsnapshot.recovery.restore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+
+/**
+ * How the operator can log in after a restore. A self-initialized cluster has neither a root token
+ * nor recovery keys to keep.
+ *
+ * @param keepsRootTokens whether the target cluster has root tokens, and they stay valid
+ * @param keptRootTokens the target cluster's root tokens that stay valid although the snapshot
+ *     doesn't have them, the oldest first
+ * @param operatorAccessor the accessor of the CLI's own token, if known
+ * @param keepsKeys whether the target cluster has unseal or recovery keys, and they stay valid
+ * @param invalidatesToken whether the restore invalidates the CLI's own token
+ * @param logins descriptions of the snapshot's auth methods and root tokens; empty unless the
+ *     restore invalidates the CLI's token and the snapshot is decrypted
+ */
+public record OperatorLogin(
+    boolean keepsRootTokens,
+    List<RootTokens.Token> keptRootTokens,
+    Optional<String> operatorAccessor,
+    boolean keepsKeys,
+    boolean invalidatesToken,
+    Optional<List<String>> logins) {
+
+  /**
+   * Works out which tokens and unseal or recovery keys will work after the restore.
+   *
+   * @param token the result of looking up the CLI's own token; empty if the lookup was refused
+   */
+  static OperatorLogin of(
+      ClusterComparison comparison,
+      RestorePayload payload,
+      DecryptedSnapshots decrypted,
+      Optional<TokenStatus> token,
+      SnapshotCredentials credentials)
+      throws IOException {
+    Optional<String> operatorAccessor = token.flatMap(TokenStatus::accessor);
+    boolean tokenEnds =
+        token.isPresent()
+            && !isKeptRootToken(token.get(), payload)
+            && !credentials.hasValid(token.get());
+    Optional<List<String>> logins = tokenEnds ? credentials.listLogins() : Optional.empty();
+
+    // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
+    // is rewritten for it.
+    if (!(payload instanceof RewrittenRestore rewritten)) {
+      return new OperatorLogin(false, List.of(), operatorAccessor, false, tokenEnds, logins);
+    }
+    Collection<RootTokens.Token> rootTokens = rewritten.rootTokens().tokens();
+    List<RootTokens.Token> carriedOver =
+        rootTokens.isEmpty()
+            ? List.of()
+            : missingIn(decrypted.snapshot().orElseThrow(), rootTokens);
+    boolean keepsKeys =
+        decrypted
+            .current()
+            .filter(current -> comparison.target().seal().isShamir() || hasRecoveryKeys(current))
+            .isPresent();
+    return new OperatorLogin(
+        !rootTokens.isEmpty(), carriedOver, operatorAccessor, keepsKeys, tokenEnds, logins);
+  }
+
+  private static boolean isKeptRootToken(TokenStatus token, RestorePayload payload) {
+    return payload instanceof RewrittenRestore && token.policies().equals(List.of("root"));
+  }
+
+  private static List<RootTokens.Token> missingIn(
+      OpenSnapshot snapshot, Collection<RootTokens.Token> tokens) throws IOException {
+    Set<RootTokens.Token> known = Set.copyOf(RootTokens.findAll(snapshot).values());
+    return tokens.stream()
+        .filter(token -> !known.contains(token))
+        .sorted(Comparator.comparing(RootTokens.Token::createdAt))
+        .toList();
+  }
+
+  public boolean isOperatorToken(RootTokens.Token token) {
+    return operatorAccessor.equals(Optional.of(token.accessor()));
+  }
+
+  /**
+   * Returns whether the cluster has recovery keys, according to {@code core/recovery-config}, which
+   * isn't encrypted.
+   */
+  private static boolean hasRecoveryKeys(OpenSnapshot cluster) {
+    byte[] settings = cluster.coreEntries().getOrDefault("core/recovery-config", new byte[0]);
+    long shares =
+        Json.parseObject(new String(settings, UTF_8))
+            .flatMap(json -> Json.wholeNumber(json, "secret_shares"))
+            .orElse(0L);
+    return shares > 0;
+  }
+}

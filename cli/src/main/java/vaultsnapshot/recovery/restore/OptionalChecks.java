@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
+
+/** Runs the checks that a restore can do without, and remembers why some have failed. */
+public final class OptionalChecks {
+  private final List<String> reasons = new ArrayList<>();
+
+  /**
+   * Runs an optional check, and returns its result. If the check fails, this records the reason and
+   * returns nothing. Only Ctrl-C and a refusal to rewrite a snapshot with unknown content are
+   * thrown.
+   */
+  public <T> Optional<T> attempt(Task<T> check)
+      throws UnknownContent.Refusal, InterruptedException {
+    try {
+      return Optional.of(check.run());
+    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+      return skip(failure);
+    }
+  }
+
+  /**
+   * Runs an optional check on the snapshot to restore, as {@link #attempt} does, but also throws if
+   * the check finds that the archive is damaged or was tampered with.
+   */
+  public <T> Optional<T> attemptOnSnapshot(Task<T> check) throws IOException, InterruptedException {
+    try {
+      return Optional.of(check.run());
+    } catch (DamagedArchiveException changed) {
+      throw changed;
+    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+      return skip(failure);
+    }
+  }
+
+  private <T> Optional<T> skip(Throwable failure)
+      throws UnknownContent.Refusal, InterruptedException {
+    switch (failure) {
+      // The check found that the snapshot needs a rewrite, and the CLI refused to rewrite it. Don't
+      // continue, because no node would become active with the unchanged snapshot.
+      case UnknownContent.Refusal refusal -> throw refusal;
+      case IOException explained -> add(Failures.message(explained));
+      // Report only the exception's class, because a parser's message can quote a secret.
+      default -> add("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return Optional.empty();
+  }
+
+  public void add(String reason) {
+    reasons.add(reason);
+  }
+
+  /** Returns the reason for the first skipped check. Later failures usually have the same cause. */
+  public Optional<String> firstSkipReason() {
+    return reasons.stream().findFirst();
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.restore.check;
+
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+
+/** Whether the snapshot's source cluster is still running, according to the user. */
+public enum SourceClusterState {
+  /** The restore makes a copy, which must not disturb the snapshot's cluster. */
+  RUNS,
+  /** The snapshot's cluster no longer runs, so the restore is a move. */
+  IS_GONE,
+  /**
+   * The user passed neither {@code --copy} nor {@code --move}. The restore treats the source
+   * cluster as gone, because existing scripts rely on that.
+   */
+  UNKNOWN;
+
+  public SnapshotRewriter.Purpose purpose() {
+    return this == RUNS ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
+  }
+}

@@ -1,0 +1,169 @@
+package vaultsnapshot.recovery.restore.consequences;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.Password;
+import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.StoredKey;
+
+/**
+ * The cryptographic keys and passwords that a restore reverts, although existing ciphertexts and
+ * external systems still depend on the current ones. Each list is sorted by path.
+ *
+ * @param revertedPasswords the paths of the items whose password is reverted to an older one
+ * @param overdueRoles the paths of the static roles whose password Vault rotates right after the
+ *     restore, because the rotation is overdue in the snapshot
+ */
+public record RevertedCredentials(
+    List<LostKey> lostKeys, List<String> revertedPasswords, List<String> overdueRoles) {
+  /** Whether a key that the restore removes can be recovered safely from the pre-restore backup. */
+  public enum Repair {
+    /** Recovering the key removes nothing that the restore brought back. */
+    SAFE,
+    /**
+     * Recovering the key is {@link #SAFE}, but its namespace must be created first, because the
+     * snapshot lacks it.
+     */
+    IN_NEW_NAMESPACE,
+    /**
+     * The key was trimmed or recreated, so recovering it would replace versions that the snapshot
+     * has.
+     */
+    REPLACES_VERSIONS
+  }
+
+  /**
+   * A cryptographic key, or some versions of a transit key, that the running cluster has and the
+   * snapshot lacks.
+   *
+   * @param versions the versions that the restore removes; empty if the whole key disappears
+   * @param pathToRecover the key's path, or its mount's path if the mount disappears too
+   * @param missingNamespaces the key's namespace and its parents, if the snapshot lacks them
+   */
+  public record LostKey(
+      String path,
+      List<Long> versions,
+      String pathToRecover,
+      List<String> missingNamespaces,
+      Repair repair) {}
+
+  /** Returns what is known from the snapshot alone: the static roles that are due for rotation. */
+  static RevertedCredentials fromSnapshotAlone(ExternallyUsedSecrets snapshot, Instant now) {
+    return new RevertedCredentials(List.of(), List.of(), overdueRoles(snapshot, now));
+  }
+
+  static RevertedCredentials between(
+      ExternallyUsedSecrets snapshot, ExternallyUsedSecrets current, Instant now) {
+    List<LostKey> keys = new ArrayList<>();
+    current.keys().forEach((id, key) -> lost(id, key, snapshot).ifPresent(keys::add));
+    keys.sort(Comparator.comparing(LostKey::path));
+    List<String> passwords = new ArrayList<>();
+    current
+        .passwords()
+        .forEach((id, password) -> {
+          Password old = snapshot.passwords().get(id);
+          // Leave out a role that is due for rotation, because it gets a new password anyway.
+          if (old != null && !old.isDue(now) && revertsToOlderPassword(old, password)) {
+            passwords.add(password.path());
+          }
+        });
+    return new RevertedCredentials(
+        keys, passwords.stream().sorted().distinct().toList(), overdueRoles(snapshot, now));
+  }
+
+  private static Optional<LostKey> lost(String id, StoredKey key, ExternallyUsedSecrets snapshot) {
+    StoredKey old = snapshot.keys().get(id);
+
+    if (old == null) {
+      boolean mountStays = snapshot.mounts().contains(key.parsedKey().mountStoragePrefix());
+      List<String> missing = missingNamespaces(key.parsedKey().namespace(), snapshot);
+      return Optional.of(
+          new LostKey(
+              key.path(),
+              List.of(),
+              mountStays ? key.path() : key.parsedKey().mountPath(),
+              missing,
+              missing.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
+    }
+    List<Long> versions =
+        key.versions().keySet().stream().filter(version -> !has(old, key, version)).toList();
+    if (versions.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!key.parsedKey().isTransitKey()) {
+      return Optional.of(new LostKey(key.path(), List.of(), key.path(), List.of(), Repair.SAFE));
+    }
+    boolean replacesVersions =
+        key.trimmedBelow() > old.trimmedBelow()
+            || versions.stream().anyMatch(old.versions()::containsKey);
+    return Optional.of(
+        new LostKey(
+            key.path(),
+            versions,
+            key.path(),
+            List.of(),
+            replacesVersions ? Repair.REPLACES_VERSIONS : Repair.SAFE));
+  }
+
+  private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
+    List<String> missing = new ArrayList<>();
+    for (int end = namespace.indexOf('/'); end > 0; end = namespace.indexOf('/', end + 1)) {
+      missing.add(namespace.substring(0, end));
+    }
+    missing.removeAll(snapshot.namespaces());
+    return missing;
+  }
+
+  /**
+   * Returns whether the snapshot's copy of a key ({@code old}) has this version of the current key.
+   * Versions below {@code min_decryption_version} are stored only in the transit key's archive,
+   * which isn't read, so they are assumed to match.
+   */
+  private static boolean has(StoredKey old, StoredKey key, long version) {
+    String stored = old.versions().get(version);
+    return stored == null
+        ? old.versions().higherKey(version) != null
+        : stored.equals(key.versions().get(version));
+  }
+
+  /**
+   * Returns whether the restore reverts the password to an older one. When rolling back an earlier
+   * restore, the snapshot has the newer password instead.
+   */
+  private static boolean revertsToOlderPassword(Password old, Password current) {
+    boolean isNewer =
+        old.rotatedAt().flatMap(then -> current.rotatedAt().map(then::isAfter)).orElse(false);
+    return !old.hash().equals(current.hash()) && !isNewer;
+  }
+
+  private static List<String> overdueRoles(ExternallyUsedSecrets snapshot, Instant now) {
+    return snapshot.passwords().values().stream()
+        .filter(password -> password.isDue(now))
+        .map(Password::path)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns whether keys or passwords must be recovered from the pre-restore backup afterwards. */
+  public boolean needsRepair() {
+    return !lostKeys.isEmpty() || !revertedPasswords.isEmpty();
+  }
+
+  public List<LostKey> lostKeys(Repair repair) {
+    return lostKeys.stream().filter(key -> key.repair() == repair).toList();
+  }
+
+  /**
+   * Returns the paths that a single {@code recover} can copy from the pre-restore backup without
+   * losing anything.
+   */
+  public List<String> pathsToRecover() {
+    return Stream.concat(
+            lostKeys(Repair.SAFE).stream().map(LostKey::pathToRecover), revertedPasswords.stream())
+        .distinct()
+        .toList();
+  }
+}

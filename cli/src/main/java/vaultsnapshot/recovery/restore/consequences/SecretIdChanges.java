@@ -1,0 +1,99 @@
+package vaultsnapshot.recovery.restore.consequences;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+
+/**
+ * What a restore does to the secret IDs of AppRoles.
+ *
+ * @param revived the secret IDs that were destroyed or used up since the snapshot, and become valid
+ *     again
+ * @param rolesNeedingNewIds the paths of the roles whose clients may need a new secret ID for their
+ *     next login, because the role's secret IDs have a use limit, or some were created after the
+ *     snapshot
+ * @param hasRoles whether the snapshot has any AppRole
+ */
+public record SecretIdChanges(
+    List<SecretId> revived, NavigableSet<String> rolesNeedingNewIds, boolean hasRoles) {
+  /**
+   * The AppRoles and secret IDs in one snapshot.
+   *
+   * @param roles the paths of the roles, by the storage prefix of their secret IDs
+   * @param valid the storage keys of the secret IDs that haven't expired
+   */
+  private record Stored(Map<String, String> roles, Set<String> limitedRoles, Set<String> valid) {
+    Optional<String> roleOf(String key) {
+      return Optional.ofNullable(roles.get(key.substring(0, key.lastIndexOf('/') + 1)));
+    }
+  }
+
+  static SecretIdChanges of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
+      throws IOException {
+    Stored old = read(snapshot, now);
+    SecretIdChanges result =
+        new SecretIdChanges(
+            new ArrayList<>(), new TreeSet<>(old.limitedRoles()), !old.roles().isEmpty());
+    if (current.isPresent()) {
+      Set<String> valid = read(current.get(), now).valid();
+      result
+          .revived()
+          .addAll(
+              SecretId.readAll(
+                  snapshot, secretIdPrefixesIn(snapshot), key -> !valid.contains(key), now));
+      valid.stream()
+          .filter(key -> !old.valid().contains(key))
+          .flatMap(key -> old.roleOf(key).stream())
+          .forEach(result.rolesNeedingNewIds()::add);
+    }
+    return result;
+  }
+
+  private static List<String> secretIdPrefixesIn(OpenSnapshot snapshot) throws IOException {
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
+    return mounts.all().stream()
+        .filter(mount -> mount.entry().type().equals("approle"))
+        .map(mounts::storagePrefixOf)
+        .toList();
+  }
+
+  private static Stored read(OpenSnapshot snapshot, Instant now) throws IOException {
+    Stored stored = new Stored(new HashMap<>(), new HashSet<>(), new HashSet<>());
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+    snapshot.scan(
+        secretIdPrefixesIn(snapshot),
+        (key, content) -> {
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          Form form = parsedKey.type().form();
+          if (form == Form.APP_ROLE) {
+            ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
+            role.secretIdPrefix().ifPresent(prefix -> stored.roles().put(prefix, role.path()));
+            if (Json.wholeNumber(role.fields(), "secret_id_num_uses").orElse(0L) > 0) {
+              stored.limitedRoles().add(role.path());
+            }
+          } else if (form == Form.SECRET_ID
+              && !SecretId.hasExpired(
+                  RecordReader.read(parsedKey, content.read(), now).getFirst(), now)) {
+            stored.valid().add(key);
+          }
+        });
+    return stored;
+  }
+}

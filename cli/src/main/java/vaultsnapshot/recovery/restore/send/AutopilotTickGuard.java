@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.restore.send;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
+import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+
+/**
+ * Times the last bytes of a restore's upload to avoid autopilot's periodic check (its tick).
+ *
+ * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. Vault can deadlock if that stop
+ * falls between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't have this deadlock.
+ */
+public final class AutopilotTickGuard {
+  private static final Duration STOP_DELAY = Duration.ofMillis(500);
+
+  /**
+   * The normal safety margins before and after a tick, in which autopilot's stop must not fall. The
+   * margin before the tick is larger, because the network and the server can only delay the stop.
+   */
+  private static final Margins WIDE = new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
+
+  /**
+   * The safety margins around a tick when the last bytes are sent right after the wait. They allow
+   * only for a short transfer, and for the 0.1 s by which the observed tick time can be late.
+   */
+  private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
+
+  /**
+   * The most that network latency may add to the margin before a tick. However slow the network is,
+   * some time between two ticks must remain for sending the last bytes.
+   */
+  private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
+
+  private final Optional<Instant> tick;
+  private final NetworkSpeed network;
+  private final PollingClock polling;
+
+  private record Margins(Duration before, Duration after) {
+    Margins widenedBy(Duration latency) {
+      return new Margins(before.plus(Collections.min(List.of(latency, MAX_LATENCY))), after);
+    }
+  }
+
+  private AutopilotTickGuard(Optional<Instant> tick, NetworkSpeed network, PollingClock polling) {
+    this.network = network;
+    this.tick = tick;
+    this.polling = polling;
+  }
+
+  /**
+   * Observes when autopilot ticks, and returns a guard for that timing. If the observation fails,
+   * this calls {@code warn} and returns a guard that never waits.
+   */
+  public static AutopilotTickGuard observe(
+      VaultSession cluster,
+      TargetCluster target,
+      NetworkSpeed network,
+      Runnable warn,
+      PollingClock polling)
+      throws IOException, InterruptedException {
+    if (target.isOpenBao()) {
+      return new AutopilotTickGuard(Optional.empty(), network, polling);
+    }
+    Optional<Instant> tick =
+        new AutopilotTick(ActiveNodeRoute.pinForRestore(cluster, target), polling).observe();
+    if (tick.isEmpty()) {
+      warn.run();
+    }
+    return new AutopilotTickGuard(tick, network, polling);
+  }
+
+  /**
+   * Waits until it is safe to send the last bytes, which takes at most 0.7 s on a fast network. The
+   * caller can still make a few requests before it sends them.
+   */
+  public void await() throws InterruptedException {
+    // Allow for five round trips: two for observing the tick and sending the last bytes, and three
+    // for the checks that a pause makes in between.
+    Duration delay = delay(WIDE.widenedBy(network.roundTrips(5)));
+    if (delay.isPositive()) {
+      polling.sleeper().sleep(delay);
+    }
+  }
+
+  /**
+   * Waits until it is safe to send the last bytes. Unlike after {@link #await}, the caller must
+   * then send them at once. Doesn't wait at all if the wait would exceed the limit, because a
+   * shorter wait would only move autopilot's stop closer to the tick.
+   */
+  public void awaitWithin(Duration limit) throws InterruptedException {
+    Duration delay = delay(NARROW.widenedBy(network.roundTrips(2)));
+    if (delay.isPositive() && delay.compareTo(limit) <= 0) {
+      polling.sleeper().sleep(delay);
+    }
+  }
+
+  /**
+   * Returns how long to wait until autopilot's stop would fall outside the margins around a tick.
+   * The result is zero or negative if no wait is needed.
+   */
+  private Duration delay(Margins margins) {
+    if (tick.isEmpty()) {
+      return Duration.ZERO;
+    }
+    Instant stop = polling.clock().instant().plus(STOP_DELAY);
+    long sinceMargin = Duration.between(tick.get().minus(margins.before()), stop).toMillis();
+    return margins
+        .before()
+        .plus(margins.after())
+        .minusMillis(Math.floorMod(sinceMargin, AutopilotTick.PERIOD.toMillis()));
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.restore.send;
+
+/**
+ * The slow steps of a restore or pause. The CLI reports them as progress, and tests wait for them.
+ */
+public enum RestoreStage {
+  PAUSING,
+  /** The cluster wrote data during the pause, so the attempt is repeated with a fresh snapshot. */
+  REPEATING,
+  SENDING,
+  /** The node has accepted the snapshot. */
+  APPLYING,
+  /** The node takes unusually long. Either the snapshot is large, or the node hangs. */
+  STILL_APPLYING,
+  ENDING_PAUSE,
+  /** No node is active, so the pause can't be ended yet. */
+  WAITING_FOR_NODE,
+  /** The user pressed Ctrl-C during the pause, so the CLI ends the pause before it exits. */
+  ENDING_PAUSE_FIRST
+}

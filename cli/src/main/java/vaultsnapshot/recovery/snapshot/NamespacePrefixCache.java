@@ -1,0 +1,42 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the storage prefixes of a snapshot's namespaces, because every lookup would otherwise
+ * decrypt all namespace records.
+ */
+public final class NamespacePrefixCache {
+  private @Nullable Map<String, String> byPath;
+
+  private record Stored(String uuid, String path) {}
+
+  /**
+   * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
+   * root namespace, and the descendants of a namespace with its own unseal keys.
+   */
+  synchronized Map<String, String> of(OpenSnapshot snapshot) throws IOException {
+    if (byPath == null) {
+      Map<String, String> prefixes = new TreeMap<>();
+      addChildren(snapshot, "", prefixes);
+      byPath = Collections.unmodifiableMap(prefixes);
+    }
+    return byPath;
+  }
+
+  private static void addChildren(
+      OpenSnapshot snapshot, String parent, Map<String, String> prefixes) throws IOException {
+    for (String key : snapshot.coreKeysUnder(parent + Namespace.CHILD_RECORDS_PREFIX)) {
+      Stored child = snapshot.readCore(key, Stored.class).orElseThrow();
+      String prefix = "namespaces/" + child.uuid() + "/";
+      prefixes.put(child.path(), prefix);
+      if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
+        addChildren(snapshot, prefix, prefixes);
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lists a path's parent prefixes, so that callers can look them up instead of testing every
+ * candidate prefix.
+ */
+public final class PathPrefixes {
+  private PathPrefixes() {}
+
+  /**
+   * Returns the path, and then each of its parent prefixes: {@code a/b/c}, {@code a/b/}, {@code
+   * a/}.
+   */
+  public static List<String> selfAndParents(String path) {
+    List<String> all = new ArrayList<>(List.of(path));
+    int slash = path.lastIndexOf('/', path.length() - 2);
+    while (slash >= 0) {
+      all.add(path.substring(0, slash + 1));
+      slash = path.lastIndexOf('/', slash - 1);
+    }
+    return all;
+  }
+}

@@ -1,0 +1,225 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.FilteredArchive;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ReadEffect;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Risk;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
+import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+
+/**
+ * Maps damaged records to the items that they belong to, using their storage keys and related
+ * intact records.
+ */
+final class DamageClassifier {
+  private static final String LEASES = "expire/id/";
+
+  private final OpenSnapshot intact;
+  private final Set<String> keys;
+  private final StorageKeyParser keyParser;
+  private final Map<String, DamagedRecord> found = new HashMap<>();
+
+  private DamageClassifier(OpenSnapshot snapshot, Set<String> keys) throws IOException {
+    this.intact = snapshot.withArchive(new FilteredArchive(snapshot.archive(), keys::contains));
+    this.keys = keys;
+    this.keyParser = new StorageKeyParser(snapshot);
+  }
+
+  static List<DamagedRecord> classify(OpenSnapshot snapshot, List<String> keys) throws IOException {
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    try {
+      return new DamageClassifier(snapshot, Set.copyOf(keys)).describeAll();
+    } catch (DamagedArchiveException damagedTable) {
+      return keys.stream().map(DamageClassifier::withoutMountTable).toList();
+    }
+  }
+
+  private static DamagedRecord withoutMountTable(String key) {
+    // Show only the start of the storage key, because the rest can contain a role ID.
+    String start = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
+    return new DamagedRecord(key, "", "sys/raw/" + start, "", Risk.CLUSTER, ReadEffect.FAILS);
+  }
+
+  private List<DamagedRecord> describeAll() throws IOException {
+    Map<String, List<ParsedStorageKey>> byMount =
+        keys.stream()
+            .map(keyParser::parse)
+            .collect(Collectors.groupingBy(ParsedStorageKey::mountStoragePrefix));
+    byMount.values().forEach(records -> records.forEach(this::nameByKey));
+    SnapshotMounts mounts = new SnapshotMounts(intact);
+    for (NamespacedMount mount : mounts.all()) {
+      List<ParsedStorageKey> records = byMount.get(mounts.storagePrefixOf(mount));
+      if (records != null && mount.entry().typeAndVersion().equals(Mount.KV_V2)) {
+        KvMount kv = KvMount.of(mount.entry(), mounts.namespaceContaining(mount)).orElseThrow();
+        nameMetadata(mounts.namespaceContaining(mount), kv, records);
+        nameVersions(kv);
+      } else if (records != null && mount.entry().type().equals("approle")) {
+        nameRoles(mounts.storagePrefixOf(mount), records);
+      }
+    }
+    return found.values().stream().sorted(Comparator.comparing(DamagedRecord::name)).toList();
+  }
+
+  private void nameByKey(ParsedStorageKey record) {
+    String mount = record.mountPath();
+    switch (record.type().form()) {
+      case JSON, SETTINGS, OPAQUE, APP_ROLE, OIDC_KEY, UNKNOWN ->
+          add(record, record.path(), "", ReadEffect.ITEM_UNREADABLE);
+      case COMPANION ->
+          add(record, record.path(), record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+      case NAMED_JSON, ENGINE_KEY, KV_SETTINGS, IDENTITIES ->
+          add(record, mount, record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+      case MFA_METHOD, MFA_ENFORCEMENT ->
+          add(
+              record,
+              record.namespace() + "identity/mfa/",
+              record.relativeKey(),
+              ReadEffect.ITEM_UNREADABLE);
+      case KV_METADATA -> add(record, mount, "a secret's metadata", ReadEffect.ITEM_UNREADABLE);
+      case KV_VERSION -> add(record, mount, "a version of a secret", ReadEffect.SKIPPED);
+      case ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
+          add(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
+      case NOISE -> nameRoutineRecord(record);
+      case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, LOCKED ->
+          add(record, "sys/raw/" + record.storageKey(), "", ReadEffect.FAILS);
+    }
+  }
+
+  private void nameRoutineRecord(ParsedStorageKey record) {
+    if (isInSystem(record, LEASES + ".+")) {
+      add(
+          record,
+          record.namespace() + record.relativeKey().substring(LEASES.length()),
+          "lease",
+          ReadEffect.SKIPPED);
+    } else if (isInSystem(record, "token/(id|accessor)/.+")) {
+      add(
+          record,
+          record.mountPath() + record.relativeKey(),
+          record.isToken() ? "token" : "token accessor",
+          ReadEffect.SKIPPED);
+    } else {
+      // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
+      boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(record.type().pathTemplate());
+      add(
+          record,
+          record.mountPath(),
+          isSensitive ? record.type().pathTemplate() : record.relativeKey(),
+          ReadEffect.FAILS);
+    }
+  }
+
+  private void nameMetadata(Namespace namespace, KvMount kv, List<ParsedStorageKey> records)
+      throws IOException {
+    Optional<KvPathCipher> secrets = KvPathCipher.of(namespace, kv);
+    for (ParsedStorageKey record : records) {
+      if (secrets.isPresent() && record.storageKey().startsWith(kv.listingStoragePrefix())) {
+        secrets
+            .get()
+            .nameOf(record.storageKey())
+            .ifPresent(name ->
+                add(record, record.mountPath() + name, "metadata", ReadEffect.ITEM_UNREADABLE));
+      }
+    }
+  }
+
+  private void nameVersions(KvMount kv) throws IOException {
+    String saltKey = kv.dataStoragePrefix() + "salt";
+    String salt =
+        new String(
+            intact.readAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]),
+            StandardCharsets.UTF_8);
+    intact.scan(
+        List.of(kv.listingStoragePrefix()),
+        (metadataKey, content) -> {
+          KvMetadata secret = KvMetadata.read(metadataKey, content.read());
+          for (long version : secret.undestroyedVersions()) {
+            String key = KvVersions.key(kv, salt, secret.name(), version);
+            if (keys.contains(key)) {
+              ParsedStorageKey record = keyParser.parse(key);
+              add(
+                  record,
+                  record.mountPath() + secret.name(),
+                  "version " + version,
+                  version == secret.currentVersion()
+                      ? ReadEffect.ITEM_UNREADABLE
+                      : ReadEffect.SKIPPED);
+            }
+          }
+        });
+  }
+
+  private void nameRoles(String prefix, List<ParsedStorageKey> records) throws IOException {
+    Map<String, String> bySecretIdPrefix = new HashMap<>();
+    List<String> withoutRoleId = new ArrayList<>();
+    for (StoredItem role :
+        StoredItem.find(intact, keyParser, List.of(prefix + "role"), (_, _) -> true).values()) {
+      role.secretIdPrefix().ifPresent(secretIds -> bySecretIdPrefix.put(secretIds, role.path()));
+      if (role.records().keySet().stream().noneMatch(key -> key.startsWith(prefix + "role_id/"))) {
+        withoutRoleId.add(role.path());
+      }
+    }
+    for (ParsedStorageKey record : records) {
+      String role = bySecretIdPrefix.get(record.secretIdPrefix());
+      if (role != null) {
+        add(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
+      } else if (record.type().form() == Form.ROLE_ID && withoutRoleId.size() == 1) {
+        add(record, withoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
+      }
+    }
+  }
+
+  private void add(ParsedStorageKey record, String path, String detail, ReadEffect readEffect) {
+    found.put(
+        record.storageKey(),
+        new DamagedRecord(
+            record.storageKey(), record.mountPath(), path, detail, riskOf(record), readEffect));
+  }
+
+  private static Risk riskOf(ParsedStorageKey record) {
+    if (isInSystem(record, LEASES + ".+")) {
+      return Risk.LEASE;
+    }
+    boolean affectsOnlyItself =
+        switch (record.type().form()) {
+          case OPAQUE, KV_METADATA, KV_VERSION, APP_ROLE, ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
+              true;
+          // A damaged policy affects only itself, except for a built-in policy, which a server
+          // loads when it unseals. Only 'default' needs excluding here: the other built-in policies
+          // have the form NOISE.
+          case JSON ->
+              record.isTransitKey() || isInSystem(record, "policy/(?!default$).+|workflows/.+");
+          case NOISE -> isInSystem(record, "token/(id|accessor)/.+");
+          default -> record.isTransitArchive();
+        };
+    return affectsOnlyItself ? Risk.OWN_ITEM : Risk.CLUSTER;
+  }
+
+  private static boolean isInSystem(ParsedStorageKey record, String pattern) {
+    return record.mountStoragePrefix().endsWith("sys/")
+        && record.relativeKey().matches("(?s)" + pattern);
+  }
+}

@@ -1,0 +1,146 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * The audit devices and plugins that an OpenBao server's configuration file declares. They belong
+ * to the server, like its seal, so a restore must not replace them.
+ *
+ * <p>OpenBao stores a record of each device and plugin, and compares the records with the file
+ * whenever a node becomes active. It adds missing records, but the node fails to become active if a
+ * record conflicts with the file.
+ */
+public final class ConfigFileDeclarations {
+  public static final ConfigFileDeclarations NONE =
+      new ConfigFileDeclarations(List.of(), List.of());
+
+  /** The audit devices, whose options can contain passwords. */
+  private final List<JsonObject> devices;
+
+  private final List<Plugin> plugins;
+
+  /**
+   * Creates the declarations. The audit devices can be in the storage format or in the API's
+   * format.
+   */
+  public ConfigFileDeclarations(List<JsonObject> devices, List<Plugin> plugins) {
+    this.devices = devices;
+    this.plugins = plugins;
+  }
+
+  /**
+   * The result of removing a snapshot's records that conflict with a server's configuration file.
+   *
+   * @param archive the snapshot without those records, or empty if nothing had to be removed
+   */
+  public record WithoutConflicts(Optional<RewrittenArchive> archive, RewriteReport report) {}
+
+  /** Returns what the server's configuration file declared when the snapshot was taken. */
+  public static ConfigFileDeclarations readFrom(OpenSnapshot snapshot) throws IOException {
+    List<Plugin> plugins = new ArrayList<>();
+    for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
+      if (snapshot
+          .coreJson(plugin.registration())
+          .filter(ConfigFileDeclarations::isDeclared)
+          .isPresent()) {
+        plugins.add(plugin);
+      }
+    }
+    return new ConfigFileDeclarations(AuditDevices.declaredIn(snapshot), plugins);
+  }
+
+  /**
+   * Returns whether a plugin registration, from storage or from the API, was declared in the
+   * configuration file.
+   */
+  public static boolean isDeclared(JsonObject registration) {
+    return Json.flag(registration, "declarative").orElse(false);
+  }
+
+  List<JsonObject> devices() {
+    return devices;
+  }
+
+  public boolean isEmpty() {
+    return devices.isEmpty() && plugins.isEmpty();
+  }
+
+  /**
+   * Returns the header of each {@code audit} and {@code plugin} block in the configuration file,
+   * such as {@code audit "file" "main"}.
+   */
+  public List<String> blocks() {
+    return Stream.concat(
+            devices.stream()
+                .map(device ->
+                    block(
+                        "audit",
+                        Json.text(device, "type").orElse(""),
+                        Json.text(device, "path").orElse("").replaceFirst("/$", ""))),
+            plugins.stream()
+                .map(plugin ->
+                    block(
+                        "plugin",
+                        plugin.name().replaceFirst("/.*", ""),
+                        plugin.name().replaceFirst(".*?/", ""))))
+        .distinct()
+        .toList();
+  }
+
+  private static String block(String keyword, String type, String name) {
+    return Printable.escapeLine("%s \"%s\" \"%s\"".formatted(keyword, type, name));
+  }
+
+  /**
+   * Removes from a snapshot the audit devices and plugin registrations that conflict with these
+   * declarations. Unlike a rewrite for another cluster, this keeps the snapshot's seal and adds no
+   * root tokens.
+   *
+   * @param keepRecoveryKeysOf a fresh snapshot of the cluster, if it is to keep its {@link
+   *     RecoveryKeys}
+   */
+  public WithoutConflicts removeConflicts(
+      OpenSnapshot snapshot, Optional<OpenSnapshot> keepRecoveryKeysOf) throws IOException {
+    ChangedEntries changes = new ChangedEntries(snapshot);
+    RewriteReport report = new RewriteReport();
+    AuditDevices.filter(snapshot, devices, changes, report);
+    filterPlugins(snapshot, changes, report);
+    if (keepRecoveryKeysOf.isPresent()) {
+      RecoveryKeys.keep(keepRecoveryKeysOf.get(), snapshot, changes, report);
+    }
+    return new WithoutConflicts(
+        changes.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new RewrittenArchive(snapshot, snapshot, changes)),
+        report);
+  }
+
+  /**
+   * Removes from the snapshot each plugin registration that is declared in the configuration file
+   * of either the source cluster or the target cluster, but not in both.
+   */
+  void filterPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+      throws IOException {
+    List<Plugin> declaredThen = readFrom(snapshot).plugins;
+    for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
+      // Skip the registrations that the rewrite has already replaced with the target's own.
+      if (plugins.contains(plugin) != declaredThen.contains(plugin)
+          && !changes.isRemovedOrReplaced(plugin.registration())) {
+        changes.remove(plugin.registration());
+        report.addLeftOut(
+            plugins.contains(plugin)
+                ? "Plugin registrations that this cluster's configuration file already declares"
+                : "Plugins declared in the source cluster's configuration file",
+            plugin.title());
+      }
+    }
+  }
+}

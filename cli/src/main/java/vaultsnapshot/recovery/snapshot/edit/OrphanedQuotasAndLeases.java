@@ -1,0 +1,84 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * Finds the rate limit quotas and leases that belong to mounts and namespaces which aren't
+ * restored.
+ */
+final class OrphanedQuotasAndLeases {
+  private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
+  private static final String LEASES = "sys/expire/id/";
+
+  private final OpenSnapshot snapshot;
+  private final ChangedEntries changes;
+  private final RewriteReport report;
+  private final Set<String> leftOut = new HashSet<>();
+
+  /** Namespace paths by storage prefix. */
+  private final Map<String, String> namespaces;
+
+  OrphanedQuotasAndLeases(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+      throws IOException {
+    this.snapshot = snapshot;
+    this.changes = changes;
+    this.report = report;
+    namespaces =
+        Namespace.storagePrefixesByPath(snapshot).entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
+  }
+
+  /** Records that a namespace or mount, such as {@code team/auth/ldap/}, isn't restored. */
+  void addLeftOut(String path) {
+    leftOut.add(path);
+  }
+
+  /**
+   * Removes the reader's current entry if it is a rate limit quota for a mount or namespace that
+   * isn't restored. The server would keep such a quota, but reject every update to it.
+   */
+  void filterRateLimit(EntryReader entry) throws IOException {
+    String key = entry.key();
+    if (key.startsWith(RATE_LIMITS)) {
+      JsonObject limit = snapshot.decryptJson(key, entry.value());
+      String path =
+          Json.text(limit, "namespace_path").orElse("") + Json.text(limit, "mount_path").orElse("");
+      if (isLeftOut(path)) {
+        changes.remove(key);
+        report.addLeftOut("Rate limit quotas of mounts and namespaces that aren't restored", key);
+      }
+    }
+  }
+
+  /**
+   * Adds the entry with this storage key to the report if it is a lease whose mount isn't restored,
+   * because after a move no cluster will revoke that lease. Token leases are skipped, because their
+   * tokens are removed with them.
+   */
+  void reportIfOrphanedLease(String key) {
+    int start = key.indexOf(LEASES);
+    if (start < 0 || key.startsWith("auth/", start + LEASES.length())) {
+      return;
+    }
+    String namespace = start == 0 ? "" : namespaces.get(key.substring(0, start));
+    String issuer = namespace + key.substring(start + LEASES.length(), key.lastIndexOf('/') + 1);
+    if (namespace != null && isLeftOut(issuer)) {
+      report.addManualStep(
+          "These leases will never be revoked, because their mounts aren't restored. Delete the leased database or cloud users yourself",
+          issuer);
+    }
+  }
+
+  private boolean isLeftOut(String path) {
+    return leftOut.stream().anyMatch(path::startsWith);
+  }
+}

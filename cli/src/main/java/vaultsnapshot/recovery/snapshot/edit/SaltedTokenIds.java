@@ -1,0 +1,31 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import vaultsnapshot.core.archive.Sha256;
+
+/** The salted hashes under which a cluster stores its tokens and accessors. */
+final class SaltedTokenIds {
+  private SaltedTokenIds() {}
+
+  /**
+   * Returns the salted hash under which a token or accessor is stored: HMAC-SHA256 if the value
+   * contains a dot, and SHA-1 otherwise. Accessors, legacy tokens and tokens with a custom ID have
+   * no dot.
+   */
+  static String hashOf(byte[] salt, String value) {
+    if (value.contains(".")) {
+      return "h"
+          + HexFormat.of().formatHex(Sha256.hmac(salt, value.getBytes(StandardCharsets.UTF_8)));
+    }
+    try {
+      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+      sha1.update(salt);
+      return HexFormat.of().formatHex(sha1.digest(value.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
+    }
+  }
+}

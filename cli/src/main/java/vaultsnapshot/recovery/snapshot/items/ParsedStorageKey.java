@@ -1,0 +1,109 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import vaultsnapshot.recovery.snapshot.Namespace;
+
+/**
+ * A storage key split into namespace, mount and name, with the {@code ItemTable} row that matches
+ * it. It can be determined without decrypting the record.
+ *
+ * @param namespace the namespace's path, with a trailing slash; empty for the root namespace
+ * @param mountPath the mount's path, including its namespace. For a record outside all mounts, it
+ *     is {@code sys/raw/} followed by the namespace's storage prefix
+ * @param mountStoragePrefix the mount's storage prefix, or the namespace's for a record outside all
+ *     mounts
+ * @param relativeKey the storage key relative to that prefix
+ */
+public record ParsedStorageKey(
+    RecordType type,
+    String namespace,
+    String mountPath,
+    String mountStoragePrefix,
+    String relativeKey) {
+
+  public String storageKey() {
+    return storagePrefix() + relativeKey;
+  }
+
+  /**
+   * Returns the prefix that precedes the name in the record's storage key. It differs from the
+   * mount's storage prefix only for OpenBao's workflows, which belong to {@code sys/} but are
+   * stored outside that mount's prefix.
+   */
+  public String storagePrefix() {
+    return relativeKey.startsWith(Namespace.WORKFLOWS_PREFIX) && mountStoragePrefix.endsWith("sys/")
+        ? mountStoragePrefix.substring(0, mountStoragePrefix.length() - "sys/".length())
+        : mountStoragePrefix;
+  }
+
+  /**
+   * Returns the Vault path of the record's item, including its namespace. For some records, such as
+   * KV v2 metadata, this is only the start of the path, because the item's name is in the encrypted
+   * content.
+   */
+  public String path() {
+    return (type.pathTemplate().startsWith("/") ? namespace : mountPath) + itemName();
+  }
+
+  /**
+   * Returns the item's path relative to its mount. For a row whose path template starts with a
+   * slash, it is relative to the namespace.
+   */
+  public String itemName() {
+    return type.fill(
+        type.pathTemplate().startsWith("/")
+            ? type.pathTemplate().substring(1)
+            : type.pathTemplate(),
+        relativeKey);
+  }
+
+  /** Returns the ID of the item at {@link #path}, followed by a name from the record's content. */
+  public String itemId(String nameInContent) {
+    return mountStoragePrefix + itemName() + nameInContent;
+  }
+
+  /**
+   * Returns a copy with the row for unrecognized records, so that the item's path is the mount path
+   * followed by the rest of the storage key.
+   */
+  public ParsedStorageKey asUnknown() {
+    return new ParsedStorageKey(
+        ItemTable.UNKNOWN, namespace, mountPath, mountStoragePrefix, relativeKey);
+  }
+
+  /**
+   * Returns the storage prefix that contains this AppRole secret ID, which equals {@link
+   * ItemPart#secretIdPrefix} of its role.
+   */
+  public String secretIdPrefix() {
+    return mountStoragePrefix + relativeKey.substring(0, relativeKey.lastIndexOf('/') + 1);
+  }
+
+  public boolean isToken() {
+    return mountStoragePrefix.endsWith("sys/") && relativeKey.startsWith("token/id/");
+  }
+
+  public boolean isQuota() {
+    return mountStoragePrefix.endsWith("sys/") && relativeKey.startsWith(Quotas.PREFIX);
+  }
+
+  public boolean isTransitKey() {
+    return type.holdsKeyMaterial() && relativeKey.startsWith("policy/");
+  }
+
+  /**
+   * Returns whether the record is a transit key's {@code archive/NAME} entry, which holds all of
+   * the key's versions.
+   */
+  public boolean isTransitArchive() {
+    return type.form() == RecordType.Form.COMPANION && relativeKey.startsWith("archive/");
+  }
+
+  public boolean isOfAuthMethod() {
+    return mountStoragePrefix.matches("(namespaces/[^/]+/)?auth/.+");
+  }
+
+  /** Returns whether the record is a CRL of an auth method. */
+  public boolean isRevocationList() {
+    return isOfAuthMethod() && relativeKey.startsWith("crls/");
+  }
+}

@@ -1,0 +1,168 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * Computes the storage key of a KV v2 secret's metadata from the secret's path, so that one secret
+ * can be found without decrypting all the others. This works because the engine encrypts each path
+ * segment deterministically.
+ */
+public final class KvPathCipher {
+  private static final String DIGITS =
+      "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+  private static final int BASE = DIGITS.length();
+
+  /**
+   * The number of base-62 digits that one division produces, which is the most that fit into an
+   * int. Dividing a BigInteger once per digit would be slow.
+   */
+  private static final int GROUP_DIGITS = 5;
+
+  private static final BigInteger GROUP = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
+
+  /** The version of the key that encrypts secret names. The engine never rotates that key. */
+  private static final String KEY_VERSION = "1";
+
+  private final KvMount mount;
+
+  /**
+   * The result of HKDF's extract step for the key that encrypts secret names. It is the same for
+   * all names, so it is computed once.
+   */
+  private final byte[] extractedKey;
+
+  private record Policy(Map<String, Key> keys) {}
+
+  private record Key(String key) {
+    byte[] bytes() {
+      return Base64.getDecoder().decode(key);
+    }
+  }
+
+  private KvPathCipher(KvMount mount, byte[] key) {
+    this.mount = mount;
+    this.extractedKey = Sha256.hmac(new byte[32], key);
+  }
+
+  /**
+   * Creates an instance from the key with which the engine encrypts secret names. Returns nothing
+   * if that key is missing from the snapshot or has an unknown format.
+   */
+  public static Optional<KvPathCipher> of(Namespace namespace, KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.openSnapshotReader()) {
+      if (!reader.find(mount.dataStoragePrefix() + "policy/metadata")) {
+        return Optional.empty();
+      }
+      byte[] content = namespace.decrypt(reader);
+      try {
+        Key key = StoredJson.read(reader.key(), content, Policy.class).keys().get(KEY_VERSION);
+        return Optional.ofNullable(key).map(found -> new KvPathCipher(mount, found.bytes()));
+      } catch (IOException | IllegalArgumentException otherForm) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  /** Returns the storage key of a secret's metadata, given the secret's path below its mount. */
+  public String metadataKey(String name) {
+    String prefix =
+        mount.listingStoragePrefix().substring(0, mount.listingStoragePrefix().length() - 1);
+    StringBuilder key = new StringBuilder(prefix);
+    // Each segment is encrypted with its parent path as the context. That path is relative to the
+    // mount's storage prefix, so it starts with UUID/metadata.
+    String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
+    for (String part : name.split("/", -1)) {
+      key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));
+      parent += "/" + part;
+    }
+    return key.toString();
+  }
+
+  /**
+   * Decrypts the storage key of a secret's metadata, and returns the secret's path below its mount.
+   * Returns nothing if the storage key can't be decrypted.
+   */
+  public Optional<String> nameOf(String metadataKey) {
+    String parent =
+        mount
+            .listingStoragePrefix()
+            .substring(mount.mountStoragePrefix().length())
+            .replaceFirst("/$", "");
+    List<String> parts = new ArrayList<>();
+    for (String encrypted :
+        metadataKey.substring(mount.listingStoragePrefix().length()).split("/", -1)) {
+      Optional<String> part = decrypt(parent, encrypted);
+      if (part.isEmpty()) {
+        return Optional.empty();
+      }
+      parts.add(part.get());
+      parent += "/" + part.get();
+    }
+    return Optional.of(String.join("/", parts));
+  }
+
+  private Optional<String> decrypt(String parent, String base62) {
+    BigInteger number = BigInteger.ZERO;
+    for (int i = 0; i < base62.length(); i++) {
+      number =
+          number
+              .multiply(BigInteger.valueOf(BASE))
+              .add(BigInteger.valueOf(DIGITS.indexOf(base62.charAt(i))));
+    }
+    String text = new String(number.toByteArray(), StandardCharsets.US_ASCII);
+    try {
+      byte[] encrypted = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
+      return AesGcm.decrypt(expand(new byte[0], parent, 1), encrypted, 0, new byte[0])
+          .map(part -> new String(part, StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
+  }
+
+  private String encrypt(String parent, byte[] part) {
+    byte[] aesKey = expand(new byte[0], parent, 1);
+    byte[] nonce = Arrays.copyOf(Sha256.hmac(expand(aesKey, parent, 2), part), AesGcm.NONCE_BYTES);
+    byte[] encrypted = AesGcm.encrypt(aesKey, nonce, part, new byte[0]);
+    return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(encrypted);
+  }
+
+  /**
+   * Returns one output block of HKDF-SHA256's expand step (RFC 5869), with the parent path as its
+   * info.
+   */
+  private byte[] expand(byte[] previous, String parent, int block) {
+    byte[] info = (parent + (char) block).getBytes(StandardCharsets.UTF_8);
+    byte[] message = Arrays.copyOf(previous, previous.length + info.length);
+    System.arraycopy(info, 0, message, previous.length, info.length);
+    return Sha256.hmac(extractedKey, message);
+  }
+
+  private static String base62(String text) {
+    StringBuilder digits = new StringBuilder();
+    BigInteger rest = new BigInteger(1, text.getBytes(StandardCharsets.US_ASCII));
+    while (rest.signum() > 0) {
+      BigInteger[] step = rest.divideAndRemainder(GROUP);
+      rest = step[0];
+      int group = step[1].intValue();
+      // Pad every group with zeros, except the most significant one.
+      for (int i = 0; i < GROUP_DIGITS && (group > 0 || rest.signum() > 0); i++) {
+        digits.append(DIGITS.charAt(group % BASE));
+        group /= BASE;
+      }
+    }
+    return digits.reverse().toString();
+  }
+}

@@ -1,0 +1,48 @@
+package vaultsnapshot.recovery.snapshot.paths;
+
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * The item or prefix that a typed path means.
+ *
+ * @param typedPath the path as typed, relative to the user's namespace
+ */
+public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind) {
+  /** What the user has typed. */
+  public enum Kind {
+    /** A KV v2 path whose only difference is the API's {@code data/} or {@code metadata/}. */
+    KV_API_PATH,
+    /** Any other API endpoint, or a policy's glob. */
+    ENDPOINT,
+    URL,
+    /** An SSH engine's {@code config/ca}, which is several items in OpenBao. */
+    SSH_CA
+  }
+
+  /** Returns whether the meant path can be typed in this namespace. */
+  public boolean isReachableFrom(String namespace) {
+    return correctedPath.text().startsWith(FullPath.namespacePrefix(namespace));
+  }
+
+  /** Returns a sentence that tells a user in this namespace which path to use. */
+  public String advice(String namespace) {
+    String path =
+        Printable.shellWord(
+            isReachableFrom(namespace)
+                ? correctedPath.relativeTo(namespace)
+                : correctedPath.text());
+    String use = (isReachableFrom(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
+    return switch (kind) {
+      case KV_API_PATH, ENDPOINT ->
+          "If %s is from a policy or an API request, %s instead."
+              .formatted(Printable.shellWord(typedPath), use);
+      case URL ->
+          "Instead of the URL on %s, %s as the path."
+              .formatted(Printable.escapeLine(VaultUrl.parse(typedPath).orElseThrow().host()), use);
+      case SSH_CA ->
+          "OpenBao stores %s as an issuer and a setting, so %s instead."
+              .formatted(Printable.shellWord(typedPath), use);
+    };
+  }
+}

@@ -1,0 +1,141 @@
+package vaultsnapshot.recovery.snapshot.paths;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.snapshot.paths.PathCorrection.Kind;
+
+/**
+ * Converts a URL, an API endpoint or a policy's glob to the path that {@code diff} prints. This is
+ * a pure function, which doesn't know what items exist. {@link PathCorrections} adds that.
+ *
+ * @param mountKinds each mount's kind, such as {@code KV v2} or {@code auth/ldap}, by its full path
+ * @param namespace the namespace in which the user types paths
+ */
+record PathCorrector(Map<String, String> mountKinds, String namespace, boolean openBao) {
+  private static final Pattern API_ROOT = Pattern.compile("/v1(?=/.)");
+
+  /** The request with which {@code vault kv} finds a secret's mount. Its errors quote that URL. */
+  private static final String PREFLIGHT = "internal/ui/mounts/";
+
+  // A gateway can add a prefix.
+  private static final Pattern ENGINE_PAGE =
+      Pattern.compile(".*?/ui/vault/secrets(?:-engines)?/(?<mount>[^/]+)/(?<page>.+)");
+
+  // Vault's pages for KV v2 start with kv/. It uses the others for KV v1, and OpenBao for both.
+  private static final List<Pattern> PREFIX_PAGES =
+      patterns("(?:kv/)?list(?:/|$)(.*)", "kv/([^/]+)/directory");
+  private static final List<Pattern> SECRET_PAGES =
+      patterns(
+          "kv/(?!(?:create|configuration|configure)/?$)([^/]+)(?:/(?:details|edit|metadata|patch|paths)(?:/[^/]+)?)?/?",
+          "(?:show|edit|metadata|edit-metadata|versions|diff)/(.+)");
+
+  private static List<Pattern> patterns(String... expressions) {
+    return Stream.of(expressions).map(Pattern::compile).toList();
+  }
+
+  /** Returns what a typed path means, or empty if it has no other known meaning. */
+  Optional<PathCorrection> correct(String typed) {
+    Optional<VaultUrl> url = VaultUrl.parse(typed);
+    if (url.isPresent()) {
+      return (url.get().isPage() ? ofPage(url.get()) : ofApiUrl(url.get()))
+          .map(meant -> new PathCorrection(typed, new FullPath(meant), Kind.URL));
+    }
+    String path = FullPath.namespacePrefix(namespace) + typed;
+    String mount = mountOf(path);
+    String name = path.substring(mount.length());
+    if (openBao && kindOf(mount).equals("ssh") && name.equals("config/ca")) {
+      return Optional.of(new PathCorrection(typed, new FullPath(mount), Kind.SSH_CA));
+    }
+    // Access logs have a URL's path without its host.
+    String item =
+        mount.isEmpty() && typed.startsWith("v1/")
+            ? VaultUrl.parse("https://host/" + typed).flatMap(this::ofApiUrl).orElse(path)
+            : itemOf(path);
+    // Only a final /* has an equivalent. A + segment or a partial name can match unrelated paths.
+    String meant = item.replaceFirst("/\\*\\z", "/");
+    boolean isKvApiPath = meant.equals(mount + name.replaceFirst("^(data|metadata)/", ""));
+    return meant.equals(path) || PathCorrections.hasWildcard(meant)
+        ? Optional.empty()
+        : Optional.of(
+            new PathCorrection(
+                typed, new FullPath(meant), isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT));
+  }
+
+  private Optional<String> ofApiUrl(VaultUrl url) {
+    String prefix = FullPath.namespacePrefix(namespace);
+    List<String> readings =
+        API_ROOT
+            .matcher(url.path())
+            .results()
+            .map(root -> VaultUrl.decode(url.path().substring(root.end() + 1)))
+            .map(path -> url.lists() && !path.endsWith("/") ? path + "/" : path)
+            // A client sends its namespace either in the path or in a header.
+            .map(path ->
+                path.startsWith(prefix) && mountOf(prefix + path).isEmpty() ? path : prefix + path)
+            .toList();
+    // A gateway's prefix can contain /v1/ too.
+    return Stream.concat(
+            readings.stream()
+                .filter(path -> !url.path().startsWith("/v1/") && !mountOf(path).isEmpty()),
+            readings.stream())
+        .findFirst()
+        .map(this::itemOf);
+  }
+
+  private Optional<String> ofPage(VaultUrl url) {
+    Matcher engine = ENGINE_PAGE.matcher(url.path());
+    if (!engine.matches()) {
+      return Optional.empty();
+    }
+    FullPath mount =
+        FullPath.of(url.namespace(), VaultUrl.decode(engine.group("mount"))).asPrefix();
+    // Other engines have pages with the same names. An unknown mount may be a disabled KV engine.
+    if (!Set.of(Mount.KV_V1, Mount.KV_V2, "").contains(kindOf(mount.text()))) {
+      return Optional.empty();
+    }
+    return capture(PREFIX_PAGES, engine.group("page"))
+        .map(prefix -> mount.resolve(prefix).asPrefix())
+        .or(() -> capture(SECRET_PAGES, engine.group("page")).map(mount::resolve))
+        .map(FullPath::text);
+  }
+
+  private static Optional<String> capture(List<Pattern> patterns, String encoded) {
+    return patterns.stream()
+        .map(pattern -> pattern.matcher(encoded))
+        .filter(Matcher::matches)
+        .findFirst()
+        .map(match -> VaultUrl.decode(match.group(1)));
+  }
+
+  private String itemOf(String path) {
+    String mount = mountOf(path);
+    if (kindOf(mount).equals("system") && path.startsWith(mount + PREFLIGHT)) {
+      String secret =
+          mount.replaceFirst("sys/$", "") + path.substring(mount.length() + PREFLIGHT.length());
+      return mountKinds.containsKey(secret + "/") ? secret + "/" : secret;
+    }
+    return EndpointTable.itemOf(kindOf(mount), path.substring(mount.length()))
+        .map(mount::concat)
+        .orElse(path);
+  }
+
+  /** Returns the path of the mount that contains a path, or an empty string. */
+  private String mountOf(String path) {
+    return PathPrefixes.selfAndParents(path).stream()
+        .filter(mountKinds::containsKey)
+        .findFirst()
+        .orElse("");
+  }
+
+  private String kindOf(String mount) {
+    return mountKinds.getOrDefault(mount, "");
+  }
+}

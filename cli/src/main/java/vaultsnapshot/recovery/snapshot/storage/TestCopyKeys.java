@@ -1,0 +1,119 @@
+package vaultsnapshot.recovery.snapshot.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import javax.crypto.KDF;
+import javax.crypto.spec.HKDFParameterSpec;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Derives a copy's root key and encryption keys from those of its source cluster. With the source's
+ * own keys, a copy could issue batch tokens for the source, and decrypt its later snapshots.
+ *
+ * <p>The keys aren't random, because nodes with a Shamir seal would then seal themselves at each
+ * refresh of the copy, and nothing would prove which cluster it is a copy of. Existing copies
+ * depend on the formula, so it must never change.
+ */
+public final class TestCopyKeys {
+  private static final byte[] INFO = "vault-snapshot copy".getBytes(UTF_8);
+  private static final int KEY_BYTES = 32;
+
+  /**
+   * The term that the server gives its root key, which isn't one of the keyring's numbered keys.
+   */
+  private static final int ROOT_TERM = 1;
+
+  private final byte[] salt;
+
+  /**
+   * Prepares the derivation for the cluster that becomes the copy.
+   *
+   * @param ownKey the cluster's combined Shamir key, or its recovery key as stored
+   */
+  public TestCopyKeys(String clusterId, byte[] ownKey) {
+    salt = Sha256.hmac(clusterId.getBytes(UTF_8), ownKey);
+  }
+
+  /** Returns the key that replaces one of the source's. The caller zeroes it. */
+  public byte[] derive(byte[] sourceKey) {
+    try {
+      return KDF.getInstance("HKDF-SHA256")
+          .deriveData(
+              HKDFParameterSpec.ofExtract()
+                  .addSalt(salt)
+                  .addIKM(sourceKey)
+                  .thenExpand(INFO, KEY_BYTES));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Java 25 has HKDF", impossible);
+    }
+  }
+
+  /**
+   * Returns whether the cluster's keyring holds one of a snapshot's keys in derived form.
+   *
+   * <p>Never accept the reverse, a snapshot whose keys are derived from the cluster's: a copy's
+   * administrators know those keys, and could forge snapshots for its source.
+   */
+  public boolean holdsDerivedKey(Keyring cluster, Keyring snapshot) {
+    for (Map.Entry<Integer, byte[]> key : snapshot.keys().entrySet()) {
+      byte[] derived = derive(key.getValue());
+      boolean isHeld = MessageDigest.isEqual(derived, cluster.keys().get(key.getKey()));
+      Arrays.fill(derived, (byte) 0);
+      if (isHeld) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the copy's {@value Keyring#ENTRY} as stored, given the source's. Only the rotation
+   * settings are carried over, because an unknown field could hold a key.
+   */
+  public byte[] keyringEntry(byte[] sourceEntry, byte[] sourceRootKey) throws IOException {
+    byte[] content = Keyring.decrypt(Keyring.ENTRY, sourceEntry, sourceRootKey);
+    byte[] rootKey = derive(sourceRootKey);
+    try (Keyring source = new Keyring(sourceEntry, sourceRootKey)) {
+      List<JsonObject> keys =
+          source.keys().entrySet().stream()
+              .map(key -> storedKey(key.getKey(), derive(key.getValue())))
+              .toList();
+      JsonObject keyring =
+          Json.of("MasterKey", Base64.getEncoder().encodeToString(rootKey), "Keys", keys);
+      Json.object(StoredJson.parse(Keyring.ENTRY, content), "RotationConfig")
+          .ifPresent(settings -> keyring.add("RotationConfig", settings));
+      return Keyring.encrypt(
+          Keyring.ENTRY.getBytes(UTF_8), keyring.toString().getBytes(UTF_8), ROOT_TERM, rootKey);
+    } finally {
+      Arrays.fill(content, (byte) 0);
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
+  /** Returns the content of the record from which standbys read the root key. */
+  public static JsonObject rootKeyRecord(byte[] rootKey) {
+    return storedKey(ROOT_TERM, rootKey);
+  }
+
+  private static JsonObject storedKey(int term, byte[] key) {
+    return Json.of(
+        "Term",
+        term,
+        "Version",
+        1,
+        "Value",
+        Base64.getEncoder().encodeToString(key),
+        "InstallTime",
+        Instant.now().toString());
+  }
+}

@@ -1,0 +1,152 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+
+/**
+ * A mount or transit key that the incident deleted, or deleted and recreated. The undo recovers it
+ * from the snapshot from before the incident, but a snapshot taken during the incident may still
+ * contain it, with newer data or key versions.
+ */
+public final class DeletedMountOrKey {
+  private final ChangedItem item;
+
+  /** The transit key as stored in the snapshot from before the incident. Empty for a mount. */
+  private final Optional<ItemPart> key;
+
+  private DeletedMountOrKey(ChangedItem item, Optional<ItemPart> key) {
+    this.item = item;
+    this.key = key;
+  }
+
+  /** Returns the deleted mounts and transit keys that a plan recovers. */
+  public static List<DeletedMountOrKey> recoveredBy(Plan plan, Incident incident)
+      throws IOException {
+    Set<String> paths =
+        plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
+    List<ChangedItem> lost =
+        incident.changes().stream()
+            .filter(item -> item.change().isMount() || item.parsedKey().isTransitKey())
+            .filter(item -> item.change().kind() != Change.Kind.ADDED)
+            .filter(item -> item.paths().stream().anyMatch(paths::contains))
+            .filter(
+                item -> item.change().kind() == Change.Kind.DELETED || item.change().createdAgain())
+            .toList();
+    OpenSnapshot from = incident.older().snapshot();
+    Set<String> keys =
+        lost.stream()
+            .map(ChangedItem::parsedKey)
+            .filter(ParsedStorageKey::isTransitKey)
+            .map(ParsedStorageKey::storageKey)
+            .collect(Collectors.toSet());
+    Map<String, byte[]> records = from.readAll(keys);
+    List<DeletedMountOrKey> originals = new ArrayList<>();
+    for (ChangedItem item : lost) {
+      byte[] record = records.get(item.parsedKey().storageKey());
+      if (item.change().isMount()) {
+        originals.add(new DeletedMountOrKey(item, Optional.empty()));
+      } else if (record != null) {
+        originals.add(new DeletedMountOrKey(item, Optional.of(read(item, record))));
+      }
+    }
+    return originals;
+  }
+
+  private static ItemPart read(ChangedItem item, byte[] record) {
+    return RecordReader.read(item.parsedKey(), record, Instant.EPOCH).getFirst();
+  }
+
+  /**
+   * Opens a snapshot that was taken during the incident, given its index, and returns those of the
+   * given mounts and transit keys that it still contains.
+   */
+  @FunctionalInterface
+  public interface PresenceCheck {
+    List<DeletedMountOrKey> read(int index, List<DeletedMountOrKey> originals)
+        throws IOException, InterruptedException;
+  }
+
+  /**
+   * Finds the last snapshot that still contains each deleted mount or transit key. Once deleted,
+   * they never reappear, so this is a binary search.
+   *
+   * @param count the number of snapshots that were taken during the incident. Their indexes are in
+   *     chronological order
+   * @return the index of that snapshot, by the path of the mount or key. Paths that no snapshot
+   *     contains are omitted
+   */
+  public static Map<String, Integer> findLast(
+      List<DeletedMountOrKey> originals, int count, PresenceCheck snapshots)
+      throws IOException, InterruptedException {
+    Map<String, Integer> last = new TreeMap<>();
+    search(originals, 0, count, snapshots, last);
+    return last;
+  }
+
+  private static void search(
+      List<DeletedMountOrKey> originals,
+      int start,
+      int end,
+      PresenceCheck snapshots,
+      Map<String, Integer> last)
+      throws IOException, InterruptedException {
+    if (originals.isEmpty() || start >= end) {
+      return;
+    }
+    int middle = (start + end) / 2;
+    List<DeletedMountOrKey> there = snapshots.read(middle, originals);
+    there.forEach(original -> last.put(original.item.change().path(), middle));
+    search(there, middle + 1, end, snapshots, last);
+    search(
+        originals.stream().filter(original -> !there.contains(original)).toList(),
+        start,
+        middle,
+        snapshots,
+        last);
+  }
+
+  /**
+   * Returns those of the given mounts and transit keys that a snapshot still contains. A recreated
+   * one with the same name doesn't count.
+   */
+  public static List<DeletedMountOrKey> presentIn(
+      OpenSnapshot snapshot, List<DeletedMountOrKey> originals) throws IOException {
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
+    Set<String> prefixes =
+        mounts.all().stream()
+            .filter(mount -> !mount.entry().isTainted())
+            .map(mounts::storagePrefixOf)
+            .collect(Collectors.toSet());
+    Map<String, byte[]> records =
+        snapshot.readAll(
+            originals.stream()
+                .flatMap(original -> original.key.stream())
+                .map(key -> key.parsedKey().storageKey())
+                .collect(Collectors.toSet()));
+    return originals.stream().filter(original -> original.isIn(prefixes, records)).toList();
+  }
+
+  private boolean isIn(Set<String> mountPrefixes, Map<String, byte[]> records) {
+    if (key.isEmpty()) {
+      return item.ids().stream().anyMatch(mountPrefixes::contains);
+    }
+    byte[] record = records.get(item.parsedKey().storageKey());
+    return record != null && !ItemComparison.forward(key.get(), read(item, record)).isRecreated();
+  }
+}

@@ -1,0 +1,300 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.apply.PlannedRun;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.compare.MissingRestrictions;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.ClusterConnection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * One planned run of {@code undo}: the plan, and the state of the cluster that it is based on.
+ * Creating it changes nothing in the cluster.
+ */
+public final class PlannedUndo implements PlannedRun<PlannedUndo> {
+  private final Inputs inputs;
+  private final UndoSelection selection;
+  private final CurrentCluster cluster;
+  private final WritePlan writes;
+  private final Plan plan;
+  private final List<FormerVersion> versionsAtStart;
+  private Optional<PausePlan> pause = Optional.empty();
+  private Optional<List<FullPath>> differing = Optional.empty();
+
+  /**
+   * The inputs of an undo that stay the same when it is planned again, for example with another
+   * selection.
+   *
+   * @param isWiderThanRequested whether the two snapshots span a longer period than the user asked
+   *     for
+   */
+  public record Inputs(
+      Incident incident,
+      boolean exact,
+      boolean isWiderThanRequested,
+      ClusterConnection connection,
+      CurrentClusterReader reader,
+      OriginalSearch originalSearch) {}
+
+  /**
+   * Searches the snapshots that were taken during the incident for newer copies of deleted mounts
+   * and transit keys.
+   */
+  @FunctionalInterface
+  public interface OriginalSearch {
+    /**
+     * Returns the location of the last snapshot that still contains each deleted mount or transit
+     * key, by the path of that mount or key.
+     */
+    Map<String, String> findLast(List<DeletedMountOrKey> originals)
+        throws IOException, InterruptedException;
+  }
+
+  private PlannedUndo(
+      Inputs inputs, UndoSelection selection, CurrentCluster cluster, WritePlan writes, Plan plan)
+      throws IOException {
+    this.inputs = inputs;
+    this.selection = selection;
+    this.cluster = cluster;
+    this.writes = writes;
+    this.plan = plan;
+    this.versionsAtStart = VersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
+  }
+
+  /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
+  public static PlannedUndo planFor(Inputs inputs, UndoSelection typed)
+      throws IOException, InterruptedException {
+    UndoSelection selection = inputs.incident().renamedPaths().toOriginalPaths(typed);
+    CurrentCluster cluster = inputs.reader().readWithoutTokenCheck();
+    WritePlan writes = inputs.incident().planUndo(cluster, selection, inputs.exact());
+    Plan plan =
+        writes
+            .plan()
+            .mapChanges(
+                change -> change.withWriteTimes(inputs.incident().writeTimesOf(change.path())))
+            .withNotices(
+                writes.plan().changes().isEmpty()
+                    ? List.of()
+                    : findNotices(inputs, selection, writes, cluster))
+            .withNotices(
+                MissingRestrictions.find(
+                    writes.plan(), inputs.incident().older(), cluster.mounts()))
+            .withNotices(revokedTokens(inputs.incident()))
+            .withNotices(
+                inputs.incident().mode().revertsEarlierRun()
+                    ? List.of(PlanNotice.REVERTS_RUN.note())
+                    : List.of());
+    return new PlannedUndo(inputs, selection, cluster, writes, plan);
+  }
+
+  private static List<Note> revokedTokens(Incident incident) {
+    long count = incident.revokedTokens();
+    return count == 0 ? List.of() : List.of(PlanNotice.TOKENS_REVOKED.note(count));
+  }
+
+  private static List<Note> findNotices(
+      Inputs inputs, UndoSelection selection, WritePlan writes, CurrentCluster cluster)
+      throws IOException, InterruptedException {
+    List<Note> notices = new ArrayList<>();
+    if (inputs.isWiderThanRequested()) {
+      notices.add(PlanNotice.WIDER_THAN_REQUESTED.note());
+    }
+    if (inputs.incident().mode().revertsEarlierRun()) {
+      notices.addAll(
+          CreatedAccess.warningsFor(
+              writes.plan(), List.of(inputs.incident().older(), cluster.mounts())));
+    }
+    if (inputs.incident().versions().size() > 1) {
+      notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(inputs.incident().versions()));
+    }
+    inputs
+        .originalSearch()
+        .findLast(DeletedMountOrKey.recoveredBy(writes.plan(), inputs.incident()))
+        .forEach((path, location) -> {
+          FullPath original = FullPath.of(selection.namespace(), path);
+          if (writes.plan().changes().stream()
+              .map(PlannedChange::path)
+              .anyMatch(original::equals)) {
+            notices.add(PlanNotice.NEWER_SNAPSHOT.noteAbout(original, location));
+          }
+        });
+    return notices;
+  }
+
+  public UndoSelection selection() {
+    return selection;
+  }
+
+  /**
+   * Returns the KV versions that were current at the user's start time, and that no snapshot has.
+   */
+  public List<FormerVersion> versionsAtStart() {
+    return versionsAtStart;
+  }
+
+  /** Returns how the incident changed each policy that was edited again afterwards. */
+  public Map<FullPath, ChangedItem.PolicyTexts> conflictingPolicies() {
+    Set<FullPath> conflicts =
+        plan.skipped().stream()
+            .filter(skip -> skip.hasReason(MergeSkipReason.EDITED_LATER))
+            .map(Skip::path)
+            .collect(Collectors.toSet());
+    Map<FullPath, ChangedItem.PolicyTexts> policies = new HashMap<>();
+    for (ChangedItem item : inputs.incident().changes()) {
+      FullPath path = FullPath.of(selection.namespace(), item.change().path());
+      item.policy()
+          .filter(texts -> conflicts.contains(path) && !texts.before().equals(texts.after()))
+          .ifPresent(texts -> policies.put(path, texts));
+    }
+    return policies;
+  }
+
+  public TargetCluster target() {
+    return cluster.target();
+  }
+
+  @Override
+  public WritePlan writePlan() {
+    return writes;
+  }
+
+  @Override
+  public Plan plan() {
+    return plan;
+  }
+
+  @Override
+  public Optional<PausePlan> pause() throws IOException, InterruptedException {
+    if (pause.isEmpty() && !writes.pauseContent().isEmpty() && !plan.isBlocked()) {
+      pause = Optional.of(PausePlan.of(cluster, source(), writes.pauseContent()));
+    }
+    return pause;
+  }
+
+  /**
+   * Returns the paths that were changed or deleted in the cluster since the snapshot from before
+   * the incident. The CLI uses them to suggest a command that overrides a conflict without
+   * reverting anything else. Before the writes, the list is only computed if the plan has a
+   * conflict, and is otherwise empty.
+   */
+  public List<FullPath> differingPaths() throws IOException {
+    if (differing.isEmpty()
+        && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
+      differing = Optional.of(pathsOf(inputs.incident().changesUntil(cluster.snapshot())));
+    }
+    return differing.orElse(List.of());
+  }
+
+  private static List<FullPath> pathsOf(SnapshotDiff diff) {
+    return diff.items().stream()
+        .filter(item -> item.change().kind() != Change.Kind.ADDED)
+        .flatMap(item -> item.paths().stream())
+        .map(FullPath::new)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Optional<OpenSnapshot> findSourceSnapshot() {
+    return Optional.of(source());
+  }
+
+  public OpenSnapshot source() {
+    return inputs.incident().older().snapshot();
+  }
+
+  @Override
+  public ComparedPaths comparedPaths() {
+    return inputs.incident().coverage(cluster.mounts(), selection);
+  }
+
+  @Override
+  public PlannedUndo leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
+    return planFor(inputs, selection.leavingOut(selection.leftOut().and(paths)));
+  }
+
+  /**
+   * Returns whether {@code --exclude} would accept these paths and remove only them from the plan.
+   * An exclusion also covers everything below the path, which could remove other changes.
+   */
+  public boolean canExclude(Set<FullPath> paths) throws IOException {
+    Set<FullPath> prefixes = paths.stream().map(FullPath::asPrefix).collect(Collectors.toSet());
+    if (plan.paths()
+        .anyMatch(path ->
+            !paths.contains(path) && !Collections.disjoint(prefixes, path.selfAndParents()))) {
+      return false;
+    }
+    try {
+      SelectionCheck.require(
+          new UndoSelection(
+              selection.namespace(), Set.of(), selection.exactPaths(), paths, Set.of(), Set.of()),
+          _ -> true,
+          inputs.incident());
+      return true;
+    } catch (InvalidInputException unknownPath) {
+      return false;
+    }
+  }
+
+  /**
+   * Validates a different selection with the same {@code --paths}, and returns a new plan for it.
+   * Paths that were taken out of this plan, by the user or by a saved plan, are left out of the new
+   * one too.
+   */
+  public PlannedUndo withSelection(UndoSelection other) throws IOException, InterruptedException {
+    SelectionCheck.require(other, _ -> true, inputs.incident());
+    return planFor(inputs, other.leavingOut(selection.leftOut()));
+  }
+
+  @Override
+  public void deleteClusterSnapshot() throws IOException {
+    inputs.reader().deleteSnapshotFile();
+  }
+
+  @Override
+  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
+    try (CurrentClusterReader afterwards = new CurrentClusterReader(inputs.connection())) {
+      UndoVerdict verdict =
+          UndoVerdict.of(inputs.incident(), selection, afterwards.readWithoutTokenCheck());
+      differing = Optional.of(pathsOf(verdict.differencesSinceStart()));
+      return verdict.resultOf(plan, ofWrites);
+    } catch (ExplainedException failure) {
+      if (!PermissionCheck.isDenial(failure)) {
+        throw failure;
+      }
+      throw new ExplainedException(
+          "The writes were sent, but your token has since lost the permission to verify them, for example because the run reverted its policy. To verify the result and write anything that is left, run the same command with a token that this plan doesn't affect: see docs/reference/policies.md",
+          failure);
+    }
+  }
+}

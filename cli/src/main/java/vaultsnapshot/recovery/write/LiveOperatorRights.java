@@ -1,0 +1,212 @@
+package vaultsnapshot.recovery.write;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.OperatorRights;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
+import vaultsnapshot.vault.DataApi;
+
+/**
+ * Finds out which planned writes the operator's token isn't yet allowed to make, by querying {@code
+ * sys/capabilities-self} for the main endpoint of each change. The result only affects the order of
+ * the writes, and never causes one to be refused.
+ *
+ * @param older the snapshot that the data is recovered from
+ */
+public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements OperatorRights {
+  /**
+   * The maximum number of paths in one capabilities request. OpenBao limits the number of JSON
+   * strings in a request.
+   */
+  private static final int PATHS_PER_REQUEST = 500;
+
+  /**
+   * An API path that a planned change uses.
+   *
+   * @param writes the capabilities that allow the write, of which the token needs any one. Empty if
+   *     the change only reads this path
+   */
+  private record Endpoint(String path, Set<String> writes) {}
+
+  @Override
+  public PolicySources sources() throws IOException, InterruptedException {
+    return OperatorAccess.read(api).readSources(api);
+  }
+
+  @Override
+  public List<WriteStep> markDenied(List<WriteStep> steps)
+      throws IOException, InterruptedException {
+    List<PlannedChange> changes = steps.stream().flatMap(step -> step.changes().stream()).toList();
+    Map<String, List<String>> held =
+        readCapabilities(
+            changes.stream().flatMap(this::endpointsOf).map(Endpoint::path).distinct().toList());
+    List<FullPath> moving = movingMounts(steps);
+    Set<FullPath> waitingMounts = new HashSet<>();
+    Set<FullPath> waitingItems = new HashSet<>();
+    boolean isMountStepDenied = false;
+    List<WriteStep> marked = new ArrayList<>();
+    for (WriteStep step : steps) {
+      Predicate<PlannedChange> lacksRight =
+          change -> endpointsOf(change).anyMatch(each -> isDenied(each, step.phase(), held));
+      if (step.phase() != Phase.DATA) {
+        marked.add(step.changes().stream().anyMatch(lacksRight) ? step.markedAsDenied() : step);
+        continue;
+      }
+      FullPath first = step.changes().getFirst().path();
+      FullPath mount = mountOf(first);
+      Map<Boolean, List<PlannedChange>> byWaiting =
+          step.changes().stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      lacksRight.or(change -> waitingItems.contains(change.path()))));
+      List<PlannedChange> allowed = byWaiting.getOrDefault(false, List.of());
+      List<PlannedChange> denied = byWaiting.getOrDefault(true, List.of());
+      List<FullPath> deniedPaths = denied.stream().map(PlannedChange::path).toList();
+      if (moving.stream().anyMatch(path -> path.contains(mount))) {
+        // Never defer the steps in a mount that is being moved, because they use the path that the
+        // mount has before the move.
+        marked.add(step);
+      } else if (waitingMounts.contains(mount) || !step.separablePaths().containsAll(deniedPaths)) {
+        // Defer the whole step, and all later steps in the same mount, because they may depend on
+        // it.
+        waitingMounts.add(mount);
+        isMountStepDenied |= first.isPrefix();
+        marked.add(step.markedAsDenied());
+      } else {
+        // Split the step and defer only its denied writes. Reverting the operator's policies may
+        // grant the denied writes, but take away the ones that are allowed now.
+        waitingItems.addAll(deniedPaths);
+        if (!allowed.isEmpty()) {
+          marked.add(step.limitedTo(allowed));
+        }
+        if (!denied.isEmpty()) {
+          marked.add(step.limitedTo(denied).markedAsDenied());
+        }
+      }
+    }
+    if (isMountStepDenied) {
+      // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
+      // a quota for a mount that isn't enabled yet.
+      marked.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.markedAsDenied() : step);
+    }
+    return marked;
+  }
+
+  /** Returns the current path and the target path of each mount that the plan moves. */
+  private static List<FullPath> movingMounts(List<WriteStep> steps) {
+    List<FullPath> paths = new ArrayList<>();
+    for (WriteStep step : steps) {
+      if (step.phase() == Phase.MOVES) {
+        PlannedChange move = step.changes().getFirst();
+        paths.add(move.path());
+        move.notes().forEach(note -> paths.addAll(note.paths()));
+      }
+    }
+    return paths;
+  }
+
+  private FullPath mountOf(FullPath item) {
+    return older.all().stream()
+        .filter(mount -> mount.tuningPath().equals(item))
+        .findFirst()
+        .or(() -> older.findMountOf(item.text()))
+        .map(NamespacedMount::path)
+        .orElse(item);
+  }
+
+  private static boolean isDenied(Endpoint endpoint, Phase phase, Map<String, List<String>> held) {
+    List<String> capabilities = held.getOrDefault(endpoint.path(), List.of());
+    if (capabilities.isEmpty()) {
+      return false;
+    }
+    boolean writes = phase != Phase.CHECK && !endpoint.writes().isEmpty();
+    return !capabilities.contains("read")
+        || (writes && Collections.disjoint(capabilities, endpoint.writes()));
+  }
+
+  private Stream<Endpoint> endpointsOf(PlannedChange change) {
+    String path = change.path().text();
+    // Accept either capability for a new item, because some endpoints require 'create' and others
+    // 'update'.
+    Set<String> writes =
+        change.action() == PlannedChange.Action.CREATE
+            ? Set.of("create", "update")
+            : Set.of("update");
+    Optional<NamespacedMount> owner = older.findMountOf(path);
+    if (owner.isEmpty() || change.needsPause()) {
+      return Stream.of();
+    }
+    NamespacedMount mount = owner.get();
+    String mountPath = mount.pathText();
+    String name = path.substring(mountPath.length());
+    if (name.isEmpty()) {
+      String tuning = mount.tuningPath().text();
+      return Stream.of(
+          new Endpoint(
+              change.action() == PlannedChange.Action.CREATE
+                  ? tuning.replaceFirst("/tune$", "")
+                  : tuning,
+              writes));
+    }
+    if (mount.entry().path().equals("identity/")) {
+      // Check the path by ID, because entities and groups are written by ID although the plan lists
+      // them by name.
+      return Stream.of(
+          new Endpoint(mountPath + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
+    }
+    if (mount.entry().typeAndVersion().equals(Mount.KV_V2) && !name.equals("config")) {
+      boolean changesMetadata =
+          Stream.of("custom_metadata", "cas_required", "max_versions", "delete_version_after")
+              .anyMatch(change::changesField);
+      return Stream.of(
+          new Endpoint(mountPath + "data/" + name, writes),
+          new Endpoint(mountPath + "metadata/" + name, changesMetadata ? writes : Set.of()));
+    }
+    return Stream.of(new Endpoint(path, writes));
+  }
+
+  /**
+   * Returns the token's capabilities on each path. If the token isn't allowed to query them, each
+   * list is empty, which means unknown: a denied path would have {@code deny}.
+   */
+  private Map<String, List<String>> readCapabilities(List<String> paths)
+      throws IOException, InterruptedException {
+    String namespace = api.lookUpToken().namespace();
+    Map<String, List<String>> held = new HashMap<>();
+    for (int start = 0; start < paths.size(); start += PATHS_PER_REQUEST) {
+      List<String> batch = paths.subList(start, Math.min(paths.size(), start + PATHS_PER_REQUEST));
+      List<String> relative =
+          batch.stream().map(path -> new FullPath(path).relativeTo(namespace)).toList();
+      JsonObject response =
+          Task.runOrEmptyOnPermanentFailure(() ->
+                  api.inNamespace(namespace)
+                      .write("sys/capabilities-self", Json.of("paths", relative)))
+              .orElse(Json.of());
+      for (int i = 0; i < batch.size(); i++) {
+        held.put(batch.get(i), Json.texts(response, relative.get(i)));
+      }
+    }
+    return held;
+  }
+}

@@ -1,0 +1,188 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+
+/**
+ * The {@code max_versions} and {@code delete_version_after} limits that decide which versions of a
+ * KV secret survive a write by {@code recover} or {@code undo}. The secret's wanted settings are
+ * written before its value, so they apply to the new version.
+ *
+ * @param current the secret's metadata settings in the running cluster
+ * @param wanted the secret's metadata settings after the write
+ * @param engineConfig the KV engine's configuration at the time of the write, or an empty object if
+ *     it is unknown
+ */
+public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject engineConfig) {
+
+  public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
+  private static final long DEFAULT_VERSIONS = 10;
+
+  /**
+   * The last OpenBao that is known to apply the higher of the secret's and the mount's {@code
+   * max_versions}. Its pull request 3998 lets the secret's own limit win.
+   */
+  private static final ServerVersion LAST_WHERE_HIGHER_LIMIT_WINS =
+      new ServerVersion(true, Optional.empty()).withReportedVersion("2.7.2");
+
+  /**
+   * Returns whether these changed fields include {@code max_versions} or {@code
+   * delete_version_after}.
+   */
+  public static boolean includesLimitField(List<FieldDiff> fields) {
+    return fields.stream().map(FieldDiff::name).anyMatch(NAMES::contains);
+  }
+
+  /**
+   * Fails if a KV engine's version limits have changed since planning, because the plan's warnings
+   * about lost versions are based on them. Passes if the token may not read the limits.
+   */
+  public static void requireAsPlanned(LiveMount mount, JsonObject planned)
+      throws IOException, InterruptedException {
+    JsonObject live = mount.readConfig();
+    if (!live.isEmpty() && !SecretState.FIELDS.differingFields(NAMES, live, planned).isEmpty()) {
+      throw new ExplainedException(
+          "The mount's max_versions or delete_version_after has changed since the plan was made. Create a new plan.");
+    }
+  }
+
+  /** Returns a note if {@code delete_version_after} will delete the new version. */
+  public Optional<Note> expiryNote() {
+    return shorterLifetime(wanted, engineConfig).map(SideEffect.DELETED_AFTER::note);
+  }
+
+  /**
+   * Returns how long after its creation Vault deletes a new version, or empty if it never does.
+   * This is the shorter of the secret's and the engine's {@code delete_version_after}.
+   */
+  public static Optional<Duration> lifetime(JsonObject own, JsonObject engineConfig) {
+    return shorterLifetime(own, engineConfig).map(KvVersionLimits::parse);
+  }
+
+  /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
+  public static boolean disablesExpiry(JsonObject engineConfig) {
+    return Json.text(engineConfig, "delete_version_after").equals(Optional.of("-1s"));
+  }
+
+  private static Optional<String> shorterLifetime(JsonObject own, JsonObject engineConfig) {
+    if (disablesExpiry(engineConfig)) {
+      return Optional.empty();
+    }
+    return Stream.of(own, engineConfig)
+        .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
+        .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
+        .min(Comparator.comparing(KvVersionLimits::parse));
+  }
+
+  private static Duration parse(String time) {
+    return Duration.parse("PT" + time);
+  }
+
+  /** Returns whether the secret keeps only one version under its current or its wanted settings. */
+  boolean keepsOneVersion() {
+    return limitWith(current) == 1 || limitWith(wanted) == 1;
+  }
+
+  /**
+   * Returns whether writing a new version destroys the current one. A write that raises {@code
+   * max_versions} from 1 normally keeps it, but that isn't assumed if the engine's configuration is
+   * unknown.
+   */
+  public boolean losesCurrentVersion() {
+    return engineConfig.isEmpty() ? keepsOneVersion() : limitWith(wanted) == 1;
+  }
+
+  /**
+   * Returns whether the current version is known to survive the write of a new one.
+   *
+   * @param server reads the server's version, which is rarely needed
+   */
+  public boolean surelyKeepsCurrentVersion(Task<ServerVersion> server)
+      throws IOException, InterruptedException {
+    if (keepsOneVersion() || isMaxVersionsUnknown()) {
+      return false;
+    }
+    long own = Json.wholeNumber(wanted, "max_versions").orElse(0L);
+    if (own == 0 || own == limitWith(wanted)) {
+      return true;
+    }
+    ServerVersion version = server.run();
+    return !version.isOpenBao()
+        || (version.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(version));
+  }
+
+  /**
+   * Returns a warning if the write changes the effective {@code max_versions} to less than the
+   * number of versions that the secret has.
+   */
+  public Optional<Note> loweredLimitWarning(int versions) {
+    return limitWith(wanted) != limitWith(current) && versions > limitWith(wanted)
+        ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns a note that lists the old versions that {@code max_versions} removes when a new version
+   * is written. Versions that are already destroyed aren't listed.
+   */
+  public List<Note> evictionNotes(long currentVersion, int count, LongPredicate isDestroyed) {
+    // If the token can't read the engine's max_versions, infer it: when older versions are already
+    // missing, the number of remaining versions is taken as the limit.
+    long limit =
+        engineConfig.isEmpty() && count < currentVersion
+            ? Math.min(count, limitWith(wanted))
+            : limitWith(wanted);
+    return SideEffect.EVICTS_VERSIONS.noteIfAny(
+        LongStream.rangeClosed(
+                currentVersion - count + 1, Math.min(currentVersion, currentVersion + 1 - limit))
+            .filter(isDestroyed.negate())
+            .boxed()
+            .toList());
+  }
+
+  /**
+   * Returns whether the real {@code max_versions} may be lower than the assumed default, because
+   * the secret sets no limit of its own and the engine's configuration couldn't be read.
+   */
+  boolean isMaxVersionsUnknown() {
+    return engineConfig.isEmpty() && Json.wholeNumber(wanted, "max_versions").orElse(0L) == 0;
+  }
+
+  private long limitWith(JsonObject own) {
+    return maxVersions(own, engineConfig);
+  }
+
+  /**
+   * Returns how many versions a secret keeps: the higher of the secret's and the engine's {@code
+   * max_versions}, or Vault's default if neither is set.
+   */
+  public static long maxVersions(JsonObject own, JsonObject engineConfig) {
+    long limit =
+        Stream.of(own, engineConfig)
+            .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))
+            .max()
+            .orElse(0);
+    return limit == 0 ? DEFAULT_VERSIONS : limit;
+  }
+
+  /** Omits the settings, so that data from the cluster can't end up in logs or error messages. */
+  @Override
+  public String toString() {
+    return "limits of a secret";
+  }
+}

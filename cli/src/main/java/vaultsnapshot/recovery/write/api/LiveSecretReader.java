@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+import vaultsnapshot.vault.DataApi;
+
+/**
+ * Reads the versions at one path of the running cluster's KV engine. The secret may not exist.
+ *
+ * @param name the secret's path below its mount
+ */
+public record LiveSecretReader(LiveMount engine, String name) {
+
+  /** Returns nothing unless the path is inside a KV v2 engine that the token can see. */
+  public static Optional<LiveSecretReader> inKvV2(DataApi api, FullPath path)
+      throws IOException, InterruptedException {
+    // Without a snapshot, only a lookup shows which leading segments are a namespace.
+    String text = path.text();
+    String own = FullPath.namespacePrefix(api.namespace());
+    int start = text.startsWith(own) ? own.length() : 0;
+    do {
+      DataApi inner = api.inNamespace(text.substring(0, Math.max(0, start - 1)));
+      String rest = text.substring(start);
+      Optional<LiveMount> engine =
+          Task.runOrEmptyOnPermanentFailure(() -> LiveMount.find(inner, rest))
+              .orElse(Optional.empty())
+              .filter(mount -> rest.startsWith(mount.path()));
+      if (engine.isPresent()) {
+        return engine
+            .filter(LiveMount::isVersioned)
+            .map(mount -> new LiveSecretReader(mount, rest.substring(mount.path().length())));
+      }
+      start = text.indexOf('/', start) + 1;
+    } while (start > 0);
+    return Optional.empty();
+  }
+
+  public FullPath path() {
+    return new FullPath(engine.fullPath() + name);
+  }
+
+  /** Lists the versions, newest first. This reads only the metadata. */
+  public List<KvVersion> versions() throws IOException, InterruptedException {
+    return engine.isVersioned()
+        ? new SecretVersions(engine.read("metadata/" + name)).newestFirst()
+        : List.of();
+  }
+
+  /** Returns the fields of a KV v2 version, or nothing if it is deleted or destroyed. */
+  public Optional<JsonObject> read(long version) throws IOException, InterruptedException {
+    return LiveSecret.unlessDataIsLost(
+            () -> engine.api().read(engine.path() + "data/" + name, Long.toString(version)))
+        .flatMap(response -> Json.object(response, "data"));
+  }
+
+  public Optional<JsonObject> readCurrent() throws IOException, InterruptedException {
+    // To KV v2, version 0 means the newest.
+    return engine.isVersioned() ? read(0) : engine.read(name);
+  }
+
+  /**
+   * Returns how writing {@code wanted} changes the fields. Only KV v2 rounds the numbers that it
+   * returns.
+   */
+  public List<FieldDiff> edits(JsonObject current, JsonObject wanted) {
+    return FieldDiffs.ofSecret(
+        current.asMap(),
+        wanted.asMap(),
+        engine.isVersioned() ? JsonElement::equals : Json::isIdentical);
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.vault.DataApi;
+
+/**
+ * The Vault token that the CLI itself uses, and the entity and groups from which it gets its
+ * policies.
+ *
+ * @param groups the IDs of the groups of the token's entity, or empty if the token has no entity or
+ *     may not read it
+ */
+public record OperatorAccess(TokenStatus token, Optional<List<String>> groups) {
+  public static final OperatorAccess NONE =
+      new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
+
+  /**
+   * Looks up the CLI's own token and its groups. Returns {@link #NONE} for a root token, because no
+   * write can change its permissions.
+   */
+  public static OperatorAccess read(DataApi api) throws IOException, InterruptedException {
+    TokenStatus token = api.lookUpToken();
+    if (token.isRoot()) {
+      return NONE;
+    }
+    JsonObject entity =
+        token.entityId().isEmpty()
+            ? Json.of()
+            : api.inNamespace(token.namespace())
+                .readIfAllowed("identity/entity/id/" + token.entityId());
+    return new OperatorAccess(
+        token, entity.isEmpty() ? Optional.empty() : Optional.of(Json.texts(entity, "group_ids")));
+  }
+
+  public String namespace() {
+    return token.namespace();
+  }
+
+  public String entityId() {
+    return token.entityId();
+  }
+
+  public Set<String> policies() {
+    return Policies.normalizedDifference(List.copyOf(token.allPolicies()), List.of());
+  }
+
+  /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
+  public boolean includes(String id) {
+    return id.equals(entityId()) || groups.orElse(List.of()).contains(id);
+  }
+
+  /**
+   * Returns whether this is the token's entity or may be one of its groups. If the token's groups
+   * are unknown, a group is assumed to be one of them if it has policies and the token has all of
+   * them.
+   */
+  public boolean mayInclude(Identity current) {
+    if (groups.isPresent() || current.isEntity()) {
+      return includes(current.id());
+    }
+    return !current.policies().isEmpty()
+        && Policies.normalizedDifference(current.policies(), token.identityPolicies()).isEmpty();
+  }
+
+  /**
+   * Reads the policies and direct parent groups of the token's entity and of each of its groups.
+   * Entities and groups that the token may not read are omitted.
+   */
+  public PolicySources readSources(DataApi api) throws IOException, InterruptedException {
+    Map<String, Set<String>> policies = new HashMap<>();
+    Map<String, Set<String>> parents = new HashMap<>();
+    List<String> ids = new ArrayList<>(groups.orElse(List.of()));
+    ids.add(entityId());
+    for (String id : ids) {
+      boolean isEntity = id.equals(entityId());
+      JsonObject identity =
+          api.inNamespace(namespace())
+              .readIfAllowed((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
+      if (!identity.isEmpty()) {
+        policies.put(
+            id, Policies.normalizedDifference(Json.texts(identity, "policies"), List.of()));
+        parents.put(
+            id,
+            Set.copyOf(Json.texts(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));
+      }
+    }
+    return new PolicySources(token.policies(), entityId(), policies, parents);
+  }
+}

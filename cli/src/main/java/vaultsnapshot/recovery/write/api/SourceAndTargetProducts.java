@@ -1,0 +1,29 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+
+/**
+ * Whether a snapshot was written by OpenBao or HashiCorp Vault, and which of the two the running
+ * cluster is.
+ */
+public record SourceAndTargetProducts(boolean fromOpenBao, boolean toOpenBao) {
+  /**
+   * Returns a note for each option of a stored item that is lost because the running cluster is the
+   * other product (Vault or OpenBao), which doesn't support it.
+   */
+  public List<Note> lostOptions(ProductOptions.EntryKind entryKind, JsonObject stored) {
+    return fromOpenBao == toOpenBao
+        ? List.of()
+        : ProductOptions.lostIn(toOpenBao, entryKind, stored).stream()
+            .map(option ->
+                (option.widensAccess()
+                        ? IntendedOmission.UNSUPPORTED_RESTRICTION
+                        : IntendedOmission.UNSUPPORTED_FIELDS)
+                    .note(option.name()))
+            .toList();
+  }
+}

@@ -1,0 +1,153 @@
+package vaultsnapshot.recovery.write.identity;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.apply.OperatorAccessChange;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.merge.Membership;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
+
+/**
+ * Decides which extra or early requests the operator's own entity and groups need, so that the
+ * operator (the user who runs the command) keeps the permissions to finish the run. It is unknown
+ * which policies the run depends on, so the operator gains every policy that is safe to grant
+ * before losing any.
+ */
+final class OperatorIdentities {
+  private final OperatorAccess access;
+  private final List<IdentityEdit> operatorEdits;
+  private final Predicate<String> isRewritten;
+  private final boolean rewritesPolicyOrLeavesGroup;
+
+  /**
+   * Finds the edits that affect the operator's own entity and groups.
+   *
+   * @param isRewritten tests whether the run writes the ACL policy with a given name
+   */
+  OperatorIdentities(
+      OperatorAccess access, Collection<IdentityEdit> edits, Predicate<String> isRewritten) {
+    this.access = access;
+    this.isRewritten = isRewritten;
+    this.operatorEdits = edits.stream().filter(this::includes).toList();
+    boolean rewritesOperatorPolicy = access.policies().stream().anyMatch(isRewritten);
+    boolean leavesGroup =
+        edits.stream().flatMap(edit -> edit.memberships(false).stream()).anyMatch(this::isMember);
+    this.rewritesPolicyOrLeavesGroup = rewritesOperatorPolicy || leavesGroup;
+  }
+
+  /** Returns whether an edit may change the operator's entity or one of its groups. */
+  boolean includes(IdentityEdit edit) {
+    return edit.current().filter(access::mayInclude).isPresent();
+  }
+
+  /**
+   * Returns whether the member in this membership is the operator's entity or one of the operator's
+   * groups.
+   */
+  boolean isMember(Membership link) {
+    return access.includes(link.member());
+  }
+
+  boolean mayLoseRights() {
+    return rewritesPolicyOrLeavesGroup
+        || operatorEdits.stream().anyMatch(IdentityEdit::losesPolicies);
+  }
+
+  /**
+   * Returns the policies to attach to the operator's entity or group in an extra, early request,
+   * because its final list of policies can only be written later. The set is empty if no such
+   * request is needed.
+   */
+  Set<String> attachedFirst(IdentityEdit edit) {
+    if (!includes(edit) || mustDetach(edit)) {
+      return Set.of();
+    }
+    Set<String> safe = new TreeSet<>(edit.gainedPolicies());
+    boolean waitsForOperatorPolicy = safe.removeIf(isRewritten.and(access.policies()::contains));
+    long editsThatLosePolicies = operatorEdits.stream().filter(IdentityEdit::losesPolicies).count();
+    boolean hasOtherLosses = rewritesPolicyOrLeavesGroup || editsThatLosePolicies > 1;
+    boolean isOneOfSeveralLosses = edit.losesPolicies() && hasOtherLosses;
+    return waitsForOperatorPolicy || isOneOfSeveralLosses ? safe : Set.of();
+  }
+
+  /**
+   * Returns whether the operator's entity or group gets its final list of policies in one early
+   * request. The usual order, which detaches policies first, could leave the operator without
+   * permission to attach the others.
+   */
+  boolean replacesPoliciesInOneRequest(IdentityEdit edit, boolean isRenamed) {
+    if (!includes(edit) || yieldsToOperatorGroup(edit)) {
+      return false;
+    }
+    boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
+    return mustDetach(edit) || gainsUnderSameName;
+  }
+
+  /**
+   * Returns whether this group must leave the early policy update to another of the operator's
+   * groups. If a policy moves between two such groups, its text must be rewritten after one group
+   * loses it and before the other gains it, so only one of the two can be written in {@link
+   * Phase#OWN_GROUPS}.
+   */
+  private boolean yieldsToOperatorGroup(IdentityEdit edit) {
+    for (IdentityEdit other : operatorEdits) {
+      boolean yieldsToTarget = movesPolicy(edit, other) && !losingGroupGoesFirst(edit, other);
+      boolean yieldsToSource = movesPolicy(other, edit) && losingGroupGoesFirst(other, edit);
+      if (yieldsToTarget || yieldsToSource) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean movesPolicy(IdentityEdit source, IdentityEdit target) {
+    return !Collections.disjoint(
+        source.lostRewrittenPolicies(isRewritten), target.gainedPolicies());
+  }
+
+  /**
+   * Returns whether, when a policy moves between two of the operator's groups, the group that loses
+   * it ({@code source}) gets the early update instead of the group that gains it. That is the case
+   * if the losing group also gains policies, while the gaining group has none to detach.
+   */
+  private boolean losingGroupGoesFirst(IdentityEdit source, IdentityEdit target) {
+    return gainsPolicies(source) && !mustDetach(target);
+  }
+
+  private static boolean gainsPolicies(IdentityEdit edit) {
+    return !edit.gainedPolicies().isEmpty();
+  }
+
+  /** Returns whether an entity or group loses a policy whose text the run rewrites. */
+  private boolean mustDetach(IdentityEdit edit) {
+    return !edit.lostRewrittenPolicies(isRewritten).isEmpty();
+  }
+
+  List<OperatorAccessChange> changes(IdentityEdit edit, Set<String> gained, Set<String> lost) {
+    if (!includes(edit)) {
+      return List.of();
+    }
+    return Stream.concat(
+            gained.stream()
+                .map(name ->
+                    new OperatorAccessChange(
+                        edit.id(), OperatorAccessChange.Kind.GAINS_POLICY, name)),
+            lost.stream()
+                .map(name ->
+                    new OperatorAccessChange(
+                        edit.id(), OperatorAccessChange.Kind.LOSES_POLICY, name)))
+        .toList();
+  }
+
+  List<OperatorAccessChange> changes(List<Membership> links, OperatorAccessChange.Kind kind) {
+    return links.stream()
+        .filter(this::isMember)
+        .map(link -> new OperatorAccessChange(link.member(), kind, link.group()))
+        .toList();
+  }
+}

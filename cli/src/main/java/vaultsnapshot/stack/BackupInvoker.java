@@ -1,0 +1,91 @@
+package vaultsnapshot.stack;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.stack.DeployedFunction.Response;
+
+/**
+ * Takes a backup by invoking a stack's backup function.
+ *
+ * @param listCommand the command with which the user can list the snapshots
+ * @param notes receives a message for the user if Lambda must first reactivate an idle function
+ */
+public record BackupInvoker(BackupStack stack, String listCommand, Consumer<String> notes) {
+  /** Takes one backup, and returns its receipt. */
+  public Receipt take(String label) throws ExplainedException, InterruptedException {
+    Response response;
+    try {
+      response =
+          new DeployedFunction(stack, stack.backupFunction(), notes)
+              .invoke(Json.of("label", label));
+    } catch (ExplainedException failure) {
+      if (failure instanceof InvalidInputException) {
+        throw failure;
+      }
+      if (DeployedFunction.neverStarted(failure)) {
+        throw new ExplainedException(
+            failure.getMessage()
+                + " The function didn't start, so this command took no backup. Fix the cause, and run the command again.",
+            failure);
+      }
+      throw new ExplainedException(
+          failure.getMessage()
+              + " The backup may still be running, for up to "
+              + stack.timeout().toMinutes()
+              + " minutes. Before you start another, look for it with: "
+              + listCommand,
+          failure);
+    }
+    if (response.failed()) {
+      throw new ExplainedException(
+          "The backup function reported an error: " + response.errorMessage());
+    }
+    try {
+      return Receipt.fromJson("The function's response", response.text());
+    } catch (InvalidInputException unreadable) {
+      throw new ExplainedException(unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /**
+   * Returns whether to run the backup audit right after this backup, because the stack's alarms may
+   * still be waiting for its first result. That is the case if the daily audit may not have run
+   * yet, or if there was no snapshot for it to check until now.
+   */
+  public boolean needsFirstAudit(Receipt receipt, Instant now) {
+    return receipt.previousKey().isEmpty() || stack.isInFirstDay(now);
+  }
+
+  /**
+   * Invokes the audit function to run the age check and the backup audit, which publish the metrics
+   * for the alarms. Returns the problems that the audit found.
+   */
+  public List<String> audit() throws ExplainedException, InterruptedException {
+    DeployedFunction function = new DeployedFunction(stack, stack.auditFunction(), notes);
+    run(function, "age");
+    List<String> problems = new ArrayList<>();
+    for (JsonObject problem : Json.objects(run(function, "audit"), "problems")) {
+      problems.add(
+          Json.text(problem, "subject").orElse("")
+              + ": "
+              + Json.text(problem, "message").orElse(""));
+    }
+    return problems;
+  }
+
+  private static JsonObject run(DeployedFunction function, String action)
+      throws ExplainedException, InterruptedException {
+    Response response = function.invoke(Json.of("action", action));
+    if (response.failed()) {
+      throw new ExplainedException("The audit function failed. " + response.errorMessage());
+    }
+    return response.json();
+  }
+}

@@ -1,0 +1,379 @@
+package vaultsnapshot.stack.samconfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.arns.Arn;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.stack.samconfig.Toml.Token;
+
+/** The settings of one stack in {@code samconfig.toml}. SAM calls them an environment. */
+public final class SamEnvironment {
+  public static final String DEFAULT = "default";
+  public static final String SECRET_ARN_PARAMETER = "CredentialsSecretArn";
+  public static final String BOUNDARY = "PermissionsBoundaryArn";
+
+  private static final int MAX_BYTES = 1_000_000;
+  public static final String OVERRIDES = "parameter_overrides";
+
+  /**
+   * Matches one parameter in {@code parameter_overrides}, in either syntax that SAM accepts: {@code
+   * Name=value} or {@code ParameterKey=Name,ParameterValue=value}.
+   */
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?<!\\S)(?:ParameterKey=)?[\"']?(\\w++)[\"']?(?:,ParameterValue)?=(\"(?:\\\\.|[^\"\\\\])*+\"|'[^']*+'|(?:\\\\.|[^\\s\"\\\\])*+)");
+
+  private final Path file;
+  private final Toml toml;
+  private final String environmentName;
+
+  public SamEnvironment(Path file, Toml toml, String environmentName) {
+    this.file = file;
+    this.toml = toml;
+    this.environmentName = environmentName;
+  }
+
+  /** Reads the file, and returns its default environment. */
+  public static SamEnvironment read(Path file) throws IOException {
+    String name = file.toString();
+    Optional<Path> yaml = findYaml(file);
+    if (yaml.isPresent()) {
+      throw new InvalidInputException(
+          yaml.get()
+              + " is YAML, but this command can only read and edit TOML. Write its settings into samconfig.toml, which SAM prefers if both exist.");
+    }
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new InvalidInputException(
+          name
+              + " can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
+    }
+    String text =
+        Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
+    if (text.contains("\0") || text.contains("\uFFFD")) {
+      throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
+    }
+    return new SamEnvironment(file, new Toml(name, text), DEFAULT);
+  }
+
+  /**
+   * Returns the YAML configuration that SAM would use for this path, if any: the file itself if it
+   * is YAML, or a samconfig.yaml or samconfig.yml if samconfig.toml is missing.
+   */
+  public static Optional<Path> findYaml(Path file) {
+    Stream<Path> candidates =
+        file.endsWith("samconfig.toml") && !Files.exists(file)
+            ? Stream.of("samconfig.yaml", "samconfig.yml").map(file::resolveSibling)
+            : Stream.of(file).filter(named -> named.toString().matches("(?i).*\\.ya?ml"));
+    return candidates.filter(Files::exists).findFirst();
+  }
+
+  public Path file() {
+    return file;
+  }
+
+  public String environmentName() {
+    return environmentName;
+  }
+
+  public SamEnvironment forEnvironment(String other) {
+    return new SamEnvironment(file, toml, other);
+  }
+
+  public String text() {
+    return toml.text();
+  }
+
+  public List<SamEnvironment> environments() {
+    return toml.topTables().stream().map(this::forEnvironment).toList();
+  }
+
+  /** Returns all environments in the file that have been set up for a real cluster. */
+  public List<SamEnvironment> setUpEnvironments() throws InvalidInputException {
+    List<SamEnvironment> used = new ArrayList<>();
+    for (SamEnvironment environment : environments()) {
+      if (environment.isSetUp()) {
+        used.add(environment);
+      }
+    }
+    return used;
+  }
+
+  /**
+   * Returns whether this environment has been set up for a real cluster, which normally means that
+   * it has a secret ARN other than the placeholder from the sample file.
+   */
+  public boolean isSetUp() throws InvalidInputException {
+    String secret = parameters().getOrDefault(SECRET_ARN_PARAMETER, "");
+    // Without a secret ARN, the environment still counts as set up if parameter_overrides is a TOML
+    // table. "sam deploy --save-params" writes such a table, and drops the parameters that weren't
+    // on its command line.
+    return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
+  }
+
+  /** Returns whether the environment names a stack, a cluster or a secret. */
+  public boolean namesDeployment() throws InvalidInputException {
+    return stackName().isPresent()
+        || !cluster().isEmpty()
+        || !parameters().getOrDefault(SECRET_ARN_PARAMETER, "").isEmpty();
+  }
+
+  /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
+  public boolean isExample() throws InvalidInputException {
+    return parameters()
+        .getOrDefault(SECRET_ARN_PARAMETER, "")
+        .matches(".*:123456789012:secret:.*-AbCdEf");
+  }
+
+  /**
+   * Returns the AWS account ID in the ARN of the environment's secret. If the environment isn't set
+   * up yet, uses the ARN of its CloudFormation service role or permissions boundary, which must be
+   * in the stack's account.
+   */
+  public Optional<String> accountId() throws InvalidInputException {
+    if (isSetUp()) {
+      return secretArn().flatMap(Arn::accountId);
+    }
+    return Stream.of(setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY, ""))
+        .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
+        .filter(account -> !account.equals("aws"))
+        .findFirst();
+  }
+
+  public Optional<String> region() throws InvalidInputException {
+    return setting("region").isPresent() ? setting("region") : secretArn().flatMap(Arn::region);
+  }
+
+  private Optional<Arn> secretArn() throws InvalidInputException {
+    return Arn.tryFromString(parameters().getOrDefault(SECRET_ARN_PARAMETER, ""));
+  }
+
+  public Optional<String> stackName() {
+    return setting("stack_name");
+  }
+
+  /** Returns the sentence that says that this environment names no stack. */
+  public String missingStackNameMessage() {
+    return "%s has no stack_name in the environment [%s].".formatted(file, environmentName);
+  }
+
+  public String cluster() throws InvalidInputException {
+    return parameters().getOrDefault("ClusterName", "");
+  }
+
+  /** Returns a setting of {@code sam deploy}, such as {@code region}. */
+  public Optional<String> setting(String key) {
+    return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
+  }
+
+  /**
+   * Returns the names of this environment's settings that apply to {@code sam deploy}: those in its
+   * global table and in its deploy table.
+   */
+  public List<String> settingNames() {
+    return Stream.of("global", "deploy")
+        .flatMap(command -> toml.keys(List.of(environmentName, command, "parameters")).stream())
+        .distinct()
+        .toList();
+  }
+
+  public Optional<List<Token>> value(String key) {
+    return toml.value(path(key));
+  }
+
+  /** Returns a setting's value as it is written in the file. */
+  Optional<String> source(String key) {
+    return value(key).map(toml::source);
+  }
+
+  /**
+   * Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters
+   * and tags.
+   */
+  public boolean isTable(String key) {
+    return !toml.keys(path(key)).isEmpty();
+  }
+
+  /**
+   * Returns which of the environment's tables has a setting: {@code deploy} or {@code global}.
+   * Returns {@code deploy} if neither has it.
+   */
+  private String tableOf(String key) {
+    return Stream.of("deploy", "global")
+        .filter(command -> toml.keys(List.of(environmentName, command, "parameters")).contains(key))
+        .findFirst()
+        .orElse("deploy");
+  }
+
+  private List<String> path(String key) {
+    return path(tableOf(key), key);
+  }
+
+  private List<String> parameterPath(String name) {
+    return Stream.concat(path(OVERRIDES).stream(), Stream.of(name)).toList();
+  }
+
+  private List<String> path(String command, String key) {
+    return List.of(environmentName, command, "parameters", key);
+  }
+
+  /**
+   * Returns the template parameters in {@code parameter_overrides}. As in SAM, the last value wins
+   * if a name is repeated.
+   */
+  public Map<String, String> parameters() throws InvalidInputException {
+    Map<String, String> all = new HashMap<>();
+    for (Token string : overrides()) {
+      PARAMETER
+          .matcher(string.text())
+          .results()
+          .forEach(found -> all.put(found.group(1), unquote(found.group(2))));
+    }
+    for (String name : toml.keys(path(OVERRIDES))) {
+      all.put(name, tableParameter(name));
+    }
+    return all;
+  }
+
+  private String tableParameter(String name) throws InvalidInputException {
+    List<Token> tokens = toml.value(parameterPath(name)).orElse(List.of());
+    if (tokens.size() != 1 || !name.matches("\\w+")) {
+      throw new InvalidInputException(
+          file.toString(),
+          "the parameter %s of [%s] can't be read. Write it as Name = \"value\"."
+              .formatted(name, environmentName));
+    }
+    return unquote(tokens.getFirst().text());
+  }
+
+  static String unquote(String text) {
+    return text.replaceAll("^([\"'])(.*)\\1$", "$2");
+  }
+
+  private List<Token> overrides() throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElse(List.of());
+    for (Token token : tokens) {
+      if (!"s[,]".contains(token.kind()) || token.text().startsWith("file://")) {
+        throw toml.invalid(token.start(), "must list the parameters as \"Name=value\"");
+      }
+    }
+    return tokens.stream().filter(token -> token.kind().equals("s")).toList();
+  }
+
+  /**
+   * Returns a copy with this setting added to the environment's global table, which applies to all
+   * SAM commands. A setting that already has a value is left unchanged.
+   */
+  public SamEnvironment withSettingIfAbsent(String key, String text) throws InvalidInputException {
+    if (setting(key).isPresent()) {
+      return this;
+    }
+    Optional<List<Token>> empty = value(key);
+    return empty.isPresent()
+        ? replace(empty.get().getFirst(), text)
+        : with(toml.add(path("global", key), Toml.quote(text)));
+  }
+
+  /**
+   * Returns a copy in which a setting of {@code sam deploy} has this value.
+   *
+   * @param source the value in TOML syntax, so a string must include its quotes
+   */
+  public SamEnvironment withRawSetting(String key, String source) throws InvalidInputException {
+    return with(toml.set(path(key), source));
+  }
+
+  /**
+   * Returns a copy that has another environment's value for this setting, in the same table (global
+   * or deploy) as in that environment.
+   */
+  public SamEnvironment withCopyOf(String key, SamEnvironment other) throws InvalidInputException {
+    return with(toml.set(path(other.tableOf(key), key), other.source(key).orElseThrow()));
+  }
+
+  /** Adds the {@code version} key if it is missing, because SAM requires it. */
+  public SamEnvironment withVersion() throws InvalidInputException {
+    return toml.value(List.of("version")).isPresent()
+        ? this
+        : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
+  }
+
+  /**
+   * Returns a copy in which a template parameter has this value. The value must not contain spaces
+   * or double quotes.
+   */
+  public SamEnvironment withParameter(String name, String value) throws InvalidInputException {
+    if (value.equals(parameters().get(name))) {
+      return this;
+    }
+    if (isTable(OVERRIDES)) {
+      return with(toml.set(parameterPath(name), Toml.quote(unquote(value))));
+    }
+    for (Token string : overrides().reversed()) {
+      String text = string.text();
+      for (MatchResult found : PARAMETER.matcher(text).results().toList().reversed()) {
+        if (found.group(1).equals(name)) {
+          return replace(
+              string, text.substring(0, found.start(2)) + value + text.substring(found.end(2)));
+        }
+      }
+    }
+    return value(OVERRIDES).isPresent()
+        ? append(name, value)
+        : withRawSetting(OVERRIDES, "[" + toml.lineBreak() + "]").append(name, value);
+  }
+
+  private SamEnvironment append(String name, String value) throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElseThrow();
+    Token last = tokens.getLast();
+    if (tokens.size() == 1) {
+      // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
+      // string. SAM ignores a line break at the end, but would add it to the last value if more
+      // followed.
+      return replace(
+          last,
+          last.text().stripTrailing()
+              + (last.text().contains("ParameterKey=")
+                  ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
+                  : " %s=%s".formatted(name, value)));
+    }
+    Token before = tokens.get(tokens.size() - 2);
+    String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
+    String comma = "[,".contains(before.kind()) ? "" : ",";
+    String comments = text().substring(before.end(), last.start());
+    return with(
+        toml.replace(/* start= */ before.end(), /* end= */ last.start(), comma + comments + line));
+  }
+
+  private SamEnvironment replace(Token string, String text) throws InvalidInputException {
+    return with(toml.replace(string.start(), string.end(), Toml.quote(text)));
+  }
+
+  private SamEnvironment with(Toml changed) {
+    return new SamEnvironment(file, changed, environmentName);
+  }
+
+  /** Replaces the file atomically, so that a full disk can't truncate it. */
+  public void write() throws IOException {
+    Path target = file.toRealPath();
+    Path copy =
+        target.resolveSibling(target.getFileName() + ".new-" + ProcessHandle.current().pid());
+    try {
+      Files.copy(target, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      Files.writeString(copy, text());
+      Files.move(copy, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(copy);
+    }
+  }
+}

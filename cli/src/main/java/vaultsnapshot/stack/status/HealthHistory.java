@@ -1,0 +1,90 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.telemetry.Metrics;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.status.ClusterMetrics.Point;
+
+/**
+ * The daily results of a cluster's backups, audits and restore tests. They come from CloudWatch
+ * metrics, so they also cover days whose snapshots have expired.
+ *
+ * @param maxAgeHours the stack's current MaxAgeHours parameter, by which past days are judged too
+ * @param days the results for each UTC day, oldest first
+ */
+public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, List<Gap> gaps) {
+  public enum Result {
+    GOOD,
+    FAILED,
+    NO_DATA
+  }
+
+  /** The worst result of one day's backups, of its audits and of its restore tests. */
+  public record Day(LocalDate date, Result backups, Result audits, Result restoreTests) {}
+
+  /** Reads the history from the day {@code first} through today. */
+  public static HealthHistory read(BackupStack stack, LocalDate first, Instant now)
+      throws ExplainedException {
+    stack.requireUsable();
+    ClusterMetrics metrics = ClusterMetrics.of(stack);
+    Instant start = startOf(first);
+    LocalDate tomorrow = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1);
+    Instant end = startOf(tomorrow);
+    // Read hourly data points, because CloudWatch keeps no finer resolution beyond 63 days.
+    List<Point> ages = metrics.read(Metrics.AGE, start, end, ClusterMetrics.HOUR);
+    List<Gap> gaps = Gap.find(ages, stack.maxAge(), start, now);
+    List<Gap> silences = Gap.withoutData(ages, start, now);
+    Map<LocalDate, Result> backups = byDay(ages, stack.maxAge().toSeconds());
+    Map<LocalDate, Result> audits =
+        byDay(metrics.read(Metrics.AUDIT_PROBLEMS, start, end, ClusterMetrics.DAY), 0);
+    Map<LocalDate, Result> tests =
+        byDay(metrics.read(ClusterMetrics.RESTORE_TEST_FAILED, start, end, ClusterMetrics.DAY), 0);
+    List<Day> days = new ArrayList<>();
+    for (LocalDate date : first.datesUntil(tomorrow).toList()) {
+      Result backup = backups.getOrDefault(date, Result.NO_DATA);
+      if (backup == Result.GOOD && overlaps(silences, date)) {
+        backup = Result.NO_DATA;
+      }
+      days.add(
+          new Day(
+              date,
+              backup,
+              audits.getOrDefault(date, Result.NO_DATA),
+              tests.getOrDefault(date, Result.NO_DATA)));
+    }
+    return new HealthHistory(stack.cluster(), stack.parameter("MaxAgeHours"), days, gaps);
+  }
+
+  /** Returns whether the metrics prove that no backup was overdue. */
+  public boolean hasNoGaps() {
+    return gaps.isEmpty() && days.stream().anyMatch(day -> day.backups() == Result.GOOD);
+  }
+
+  private static Map<LocalDate, Result> byDay(List<Point> points, long highestGoodValue) {
+    Map<LocalDate, Result> results = new HashMap<>();
+    for (Point point : points) {
+      LocalDate date = LocalDate.ofInstant(point.time(), ZoneOffset.UTC);
+      if (Math.round(point.value()) > highestGoodValue) {
+        results.put(date, Result.FAILED);
+      } else {
+        results.putIfAbsent(date, Result.GOOD);
+      }
+    }
+    return results;
+  }
+
+  private static boolean overlaps(List<Gap> gaps, LocalDate date) {
+    return gaps.stream().anyMatch(gap -> gap.overlaps(startOf(date), startOf(date.plusDays(1))));
+  }
+
+  private static Instant startOf(LocalDate date) {
+    return date.atStartOfDay().toInstant(ZoneOffset.UTC);
+  }
+}

@@ -1,0 +1,17 @@
+package vaultsnapshot.stack.status;
+
+/**
+ * A reason why a cluster isn't healthy.
+ *
+ * @param message what is wrong, and what to do
+ */
+public record HealthProblem(Severity severity, String message) {
+  public enum Severity {
+    /** Backups are off, overdue or failing. */
+    FAILED,
+    /** Something needs attention or is still to come, but the next backup can succeed. */
+    WARNING,
+    /** Part of the status couldn't be read, so it is unknown whether backups are healthy. */
+    UNKNOWN
+  }
+}

@@ -1,0 +1,59 @@
+package vaultsnapshot.vault;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.ActiveNodePin;
+import vaultsnapshot.core.vault.http.OpenResponse;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+
+/** Ties a session's requests to one active node. */
+public final class SessionPinning {
+  private SessionPinning() {}
+
+  /**
+   * Returns a copy of the session whose requests all go to one node: the node that is active when
+   * the copy sends its first request. They don't follow a change of leader. See {@link
+   * ActiveNodePin}.
+   */
+  public static VaultSession pinned(VaultSession session) {
+    return pinnedTo(session, Optional.of(new ActiveNodePin()));
+  }
+
+  public static VaultSession unpinned(VaultSession session) {
+    return pinnedTo(session, Optional.empty());
+  }
+
+  public static boolean isPinned(VaultSession session) {
+    return session.vault().sender().pin().isPresent();
+  }
+
+  /**
+   * Opens this many connections in advance and leaves them in the pool, so that later concurrent
+   * requests don't have to connect first.
+   */
+  public static void openConnections(VaultSession session, int count)
+      throws IOException, InterruptedException {
+    if (count == 0) {
+      return;
+    }
+    // Leave the response unread during the recursive call. It occupies its connection, which forces
+    // the next request to use another connection.
+    try (OpenResponse unread =
+        session
+            .vault()
+            .sender()
+            .send(
+                session.node().address(),
+                VaultRequest.of(VaultOperation.SEAL_STATUS),
+                open -> open)) {
+      openConnections(session, count - 1);
+      unread.read();
+    }
+  }
+
+  private static VaultSession pinnedTo(VaultSession session, Optional<ActiveNodePin> pin) {
+    return new VaultSession(session.vault().pinnedTo(pin), session.node(), session.token());
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * The first bytes of one storage entry, which is the Protobuf message {@code StorageEntry{1: key,
+ * 2: value}}. The key or value is truncated if it doesn't fit in these bytes, or if the entry is
+ * damaged. One instance is reused for all entries of an archive, because there can be millions.
+ */
+public final class EntryHead {
+  private static final byte KEY_TAG = 1 << 3 | 2;
+  private static final byte VALUE_TAG = 2 << 3 | 2;
+
+  private final byte[] bytes;
+  private int limit;
+  private int position;
+  private int keyStart;
+  private int keyEnd;
+
+  /** Receives each entry, with its offset in {@code state.bin} and its size. */
+  @FunctionalInterface
+  public interface Receiver {
+    void accept(EntryHead entry, long offset, long sizeBytes) throws IOException;
+  }
+
+  EntryHead(int maxBytes) {
+    bytes = new byte[maxBytes];
+  }
+
+  /**
+   * Reads as much of the next entry as fits in the buffer, and returns the number of bytes read.
+   */
+  int read(MemberContent state, long sizeBytes) throws IOException {
+    limit = (int) Math.min(sizeBytes, bytes.length);
+    state.read(bytes, limit);
+    keyEnd = fieldEnd(0);
+    keyStart = position;
+    return limit;
+  }
+
+  public byte[] key() {
+    return Arrays.copyOfRange(bytes, keyStart, keyEnd);
+  }
+
+  boolean hasKey(byte[] key) {
+    return Arrays.equals(bytes, keyStart, keyEnd, key, 0, key.length);
+  }
+
+  boolean keyStartsWith(byte[] prefix) {
+    int end = Math.min(keyEnd, keyStart + prefix.length);
+    return Arrays.equals(bytes, keyStart, end, prefix, 0, prefix.length);
+  }
+
+  byte[] value() {
+    int end = fieldEnd(keyEnd);
+    return Arrays.copyOfRange(bytes, position, end);
+  }
+
+  /**
+   * Returns whether the entry is a key field followed by at most a value field, as servers write
+   * it.
+   *
+   * @param sizeBytes the size of the whole entry
+   */
+  public boolean hasOnlyKeyAndValue(long sizeBytes) {
+    if (bytes[0] != KEY_TAG || declaredFieldEnd(0) != keyEnd) {
+      return false;
+    }
+    // Protobuf leaves out an empty value.
+    return keyEnd == sizeBytes
+        || (keyEnd < limit && bytes[keyEnd] == VALUE_TAG && declaredFieldEnd(keyEnd) == sizeBytes);
+  }
+
+  boolean isShortLived() {
+    return LongLivedSize.isShortLived(bytes, keyStart, keyEnd);
+  }
+
+  /**
+   * Sets {@code position} to the first content byte of the Protobuf field that begins at {@code
+   * start}, and returns the offset at which the field ends.
+   */
+  private int fieldEnd(int start) {
+    long end = declaredFieldEnd(start);
+    return Math.clamp(end, position, limit);
+  }
+
+  /** Works like {@link #fieldEnd}, but the result can lie beyond the bytes that were read. */
+  private long declaredFieldEnd(int start) {
+    // Skip the tag byte, which contains the field's number and wire type.
+    position = Math.min(start + 1, limit);
+    long length = 0;
+    byte next = -1;
+    for (int shift = 0; next < 0 && position < limit; shift += 7) {
+      next = bytes[position++];
+      length |= (long) (next & 0x7f) << shift;
+    }
+    return (long) position + Math.clamp(length, 0, Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,58 @@
+package vaultsnapshot.core.archive;
+
+/**
+ * The size of a snapshot's long-lived data. It excludes tokens, leases, AppRole secret IDs and
+ * counters, which change constantly and can be most of a snapshot.
+ */
+public record LongLivedSize(long entries, long bytes) {
+  /**
+   * How many bytes from the start of a storage entry are needed to tell whether the entry is
+   * short-lived.
+   */
+  static final int START_BYTES = 128;
+
+  /**
+   * Returns whether the storage key between {@code start} and {@code end} belongs to short-lived
+   * data, such as a token or lease. Compares raw bytes, because with the C1 JIT compiler, a String
+   * and a regex match for each entry would cost more than the checksums.
+   */
+  static boolean isShortLived(byte[] key, int start, int end) {
+    int root = Math.max(start, afterName(key, positionAfter(key, start, end, "namespaces/"), end));
+    int system = positionAfter(key, root, end, "sys/");
+    int login = afterName(key, positionAfter(key, root, end, "auth/"), end);
+    return positionAfter(key, system, end, "token/") >= 0
+        || positionAfter(key, system, end, "expire/") >= 0
+        || positionAfter(key, system, end, "counters/") >= 0
+        || positionAfter(key, login, end, "secret_id/") >= 0
+        || positionAfter(key, login, end, "accessor/") >= 0;
+  }
+
+  /**
+   * Returns the position after {@code text} if the storage key has that text at {@code start}, and
+   * -1 otherwise. A {@code start} of -1 also gives -1, so that calls can be chained.
+   */
+  private static int positionAfter(byte[] key, int start, int end, String text) {
+    if (start < 0 || end - start < text.length()) {
+      return -1;
+    }
+    for (int i = 0; i < text.length(); i++) {
+      if (key[start + i] != text.charAt(i)) {
+        return -1;
+      }
+    }
+    return start + text.length();
+  }
+
+  /**
+   * Returns the position after the path segment at {@code start} and its trailing slash. Returns -1
+   * if there is no such segment, or if {@code start} is -1.
+   */
+  private static int afterName(byte[] key, int start, int end) {
+    for (int i = start; i >= 0 && i < end; i++) {
+      if (key[i] == '/') {
+        return i > start ? i + 1 : -1;
+      }
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,31 @@
+package vaultsnapshot.core.backup;
+
+import java.util.Optional;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/** Explains credentials that Vault refuses because they were made for another cluster. */
+public final class ChangedClusterAdvice {
+  private ChangedClusterAdvice() {}
+
+  /**
+   * Returns a failure with better advice than Vault's refusal has, or empty unless the node belongs
+   * to another cluster than the newest snapshot.
+   */
+  public static Optional<VaultException> explain(
+      VaultException refusal, ActiveNode node, Optional<BucketObject> newest) {
+    Optional<String> otherId =
+        newest.flatMap(BucketObject::clusterId).filter(id -> !id.equals(node.clusterId()));
+    if (refusal.canRetry() || otherId.isEmpty()) {
+      return Optional.empty();
+    }
+    return refusal
+        .messageWithoutAdvice()
+        .map(observed ->
+            new VaultException(
+                "%s. This cluster's ID (%s) differs from the last snapshot's (%s). Check VAULT_ADDR (the stack parameter VaultAddr). If the cluster was wiped and initialized again, follow docs/outage/cluster-lost.md"
+                    .formatted(observed, node.clusterId(), Printable.escapeLine(otherId.get()))));
+  }
+}

@@ -1,0 +1,83 @@
+package vaultsnapshot.core.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.event.BackupRequest;
+import vaultsnapshot.core.vault.ElectionWait;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * What is fixed when a backup or a setup check starts. {@link RunState} has what changes.
+ *
+ * @param deadline when the work must end, so that time is left to clean up
+ * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault
+ *     token and reporting the result
+ */
+public record RunContext(
+    RunDependencies dependencies,
+    BackupRequest request,
+    Instant deadline,
+    Instant cleanUpDeadline) {
+  private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
+
+  /** Returns the name of the snapshot to store. */
+  public SnapshotName name() {
+    return nameAt(request.scheduledAt());
+  }
+
+  /**
+   * Returns the snapshot name for the event's original time, if the event is more than a day old.
+   * For such an event, {@link #name} has the current time instead.
+   */
+  Optional<SnapshotName> nameAtOldEventTime() {
+    return request.oldEventTime().map(this::nameAt);
+  }
+
+  private SnapshotName nameAt(Instant time) {
+    return new SnapshotName(storage().cluster(), time, request.label());
+  }
+
+  String requestId() {
+    return request.requestId();
+  }
+
+  StorageSettings storage() {
+    return dependencies.catalog().bucket().settings();
+  }
+
+  /** Returns the catalog with this run's deadline. */
+  public SnapshotCatalog catalog() {
+    return dependencies.catalog().withDeadline(deadline);
+  }
+
+  Instant now() {
+    return dependencies.clock().instant();
+  }
+
+  /**
+   * Finds the active node.
+   *
+   * @throws VaultException if the cluster has none for longer than an election takes
+   */
+  ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
+    ElectionWait wait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
+    return wait.forBackup(vault, dependencies.log(), deadline);
+  }
+
+  /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */
+  public Instant revocationDeadline() {
+    return revocationDeadline(now(), cleanUpDeadline);
+  }
+
+  static Instant revocationDeadline(Instant now, Instant cleanUpDeadline) {
+    Duration half = Duration.between(now, cleanUpDeadline).dividedBy(2);
+    return now.plus(half.compareTo(MAX_REVOCATION_TIME) < 0 ? half : MAX_REVOCATION_TIME);
+  }
+}

@@ -1,0 +1,62 @@
+package vaultsnapshot.core.catalog;
+
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.time.temporal.TemporalAdjusters;
+import java.util.Locale;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.RetentionDays;
+
+/** The retention tiers, each with its own retention period. */
+public enum RetentionTier {
+  HOURLY,
+  DAILY,
+  WEEKLY,
+  MONTHLY,
+  MANUAL;
+
+  /**
+   * The key of the S3 object tag that the bucket's lifecycle rules filter on. The function sets it
+   * to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects
+   * without this tag never expire.
+   */
+  public static final String TAG = "retention";
+
+  private static final int MANUAL_DAYS = 90;
+
+  /** Returns this tier's name as a value of the retention tag, such as {@code hourly}. */
+  public String tagValue() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns whether a value of the retention tag names a tier, which marks the object for
+   * expiration.
+   */
+  public static boolean isExpiryTagValue(String value) {
+    return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
+  }
+
+  /** Returns how many days to keep the snapshots of this tier. */
+  public int days(RetentionDays days) {
+    return switch (this) {
+      case HOURLY -> days.hourly();
+      case DAILY -> days.daily();
+      case WEEKLY -> days.weekly();
+      case MONTHLY -> days.monthly();
+      case MANUAL -> MANUAL_DAYS;
+    };
+  }
+
+  /**
+   * Returns the first day of the week or month that contains {@code day}, for the weekly and
+   * monthly tiers. For other tiers, returns the day itself.
+   */
+  LocalDate periodStart(LocalDate day) {
+    return switch (this) {
+      case WEEKLY -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));
+      case MONTHLY -> day.withDayOfMonth(1);
+      default -> day;
+    };
+  }
+}

@@ -1,0 +1,97 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+
+/** Finds out whether several clusters store their snapshots under the same S3 prefix. */
+public record SharedPrefixCheck(SnapshotCatalog catalog) {
+  /**
+   * How many of the newest snapshots to check: about two days of hourly snapshots. Each costs one
+   * S3 request.
+   */
+  private static final int MAX_CHECKED = 50;
+
+  /**
+   * How much older than the newest snapshot a checked one may be. Retention thins out the older
+   * snapshots, so with rare backups, the newest 50 would span more than a year.
+   */
+  private static final Duration MAX_AGE = Duration.ofDays(30);
+
+  /** The fewest snapshots that can show two clusters alternating. They are checked at any age. */
+  private static final int MIN_CHECKED = 4;
+
+  /** Reads a snapshot's metadata. */
+  @FunctionalInterface
+  public interface Lookup {
+    Optional<BucketObject> find(SnapshotName name) throws BucketException, InterruptedException;
+  }
+
+  /**
+   * Returns a warning if the newest snapshots alternate between clusters, meaning that at least two
+   * cluster IDs reappear after another ID. A rebuild followed by a restore of the old data makes
+   * only one ID reappear, so it isn't reported.
+   *
+   * @throws IOException if a snapshot can't be read, unless the others show the problem
+   */
+  public Optional<String> findProblem() throws IOException, InterruptedException {
+    return findProblem(catalog::find);
+  }
+
+  /** Like {@link #findProblem()}, for a caller that learns more from the same requests. */
+  public Optional<String> findProblem(Lookup lookup) throws IOException, InterruptedException {
+    Map<String, String> clusters = new TreeMap<>();
+    String previousId = "";
+    Set<String> cameBack = new HashSet<>();
+    List<BucketException> refusals = new ArrayList<>();
+    for (ListedSnapshot listed : newest()) {
+      Optional<BucketObject> stored = Optional.empty();
+      try {
+        stored = lookup.find(listed.name());
+      } catch (BucketException failure) {
+        if (!failure.isPermanentDenial()) {
+          throw failure;
+        }
+        refusals.add(failure);
+      }
+      String id = stored.flatMap(BucketObject::clusterId).orElse(previousId);
+      if (!id.equals(previousId)) {
+        String cluster = stored.map(ObjectMetadata::describeCluster).orElseThrow();
+        if (clusters.putIfAbsent(id, cluster) != null) {
+          cameBack.add(id);
+        }
+        previousId = id;
+      }
+    }
+    if (cameBack.size() <= 1 && !refusals.isEmpty()) {
+      throw refusals.getFirst();
+    }
+    return cameBack.size() > 1
+        ? Optional.of(
+            "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s days, or sooner with frequent backups"
+                .formatted(
+                    catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_AGE.toDays()))
+        : Optional.empty();
+  }
+
+  private List<ListedSnapshot> newest() throws IOException, InterruptedException {
+    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores one
+    // snapshot of another cluster here.
+    List<ListedSnapshot> snapshots =
+        catalog.list().stream().filter(listed -> !listed.name().isPreRestoreBackup()).toList();
+    long recent =
+        snapshots.stream()
+            .map(listed -> listed.name().scheduledAt())
+            .filter(time -> time.plus(MAX_AGE).isAfter(snapshots.getFirst().name().scheduledAt()))
+            .count();
+    return snapshots.stream().limit(Math.clamp(recent, MIN_CHECKED, MAX_CHECKED)).toList();
+  }
+}

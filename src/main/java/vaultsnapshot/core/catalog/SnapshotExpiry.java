@@ -1,0 +1,163 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.Task;
+
+/**
+ * Finds the snapshots whose retention period has expired. Most of them get a tag that lets S3
+ * delete them at the next midnight. A snapshot is kept longer if its existing tag says so, or if it
+ * is next to a change of the cluster, such as a rebuild.
+ */
+public final class SnapshotExpiry {
+  /**
+   * How long a snapshot can normally remain in the bucket after its retention period has expired.
+   * S3 can take two extra days to apply a lifecycle rule.
+   */
+  public static final Duration MAX_DELETION_LAG = Duration.ofDays(3);
+
+  private final SnapshotCatalog catalog;
+  private final SnapshotListing listing;
+  private final RetentionDays days;
+  private final Map<SnapshotName, RetentionPeriod> periods = new LinkedHashMap<>();
+
+  /** The metadata that was read. Each snapshot's is also needed for its two neighbors. */
+  private final Map<SnapshotName, BucketObject> objects = new HashMap<>();
+
+  public SnapshotExpiry(SnapshotCatalog catalog, SnapshotListing listing, RetentionDays days) {
+    this.catalog = catalog;
+    this.listing = listing;
+    this.days = days;
+    Retention.periodsOf(listing.snapshots(), days)
+        .forEach(period -> periods.put(period.name(), period));
+  }
+
+  public RetentionDays days() {
+    return days;
+  }
+
+  /** Returns the retention period of a listed snapshot. */
+  public RetentionPeriod periodOf(SnapshotName name) {
+    return Objects.requireNonNull(periods.get(name));
+  }
+
+  /**
+   * Returns the snapshots whose retention period has expired by this time, most recently expired
+   * first.
+   */
+  public List<RetentionPeriod> expiredBy(Instant time) {
+    return periods.values().stream()
+        .filter(period -> !period.end().isAfter(time))
+        .sorted(Comparator.comparing(RetentionPeriod::end).reversed())
+        .toList();
+  }
+
+  /**
+   * Returns whether a listed snapshot is tagged to expire, or is gone since the listing. S3 deletes
+   * each object separately, so such a snapshot may already have lost its receipt. False if the tag
+   * can't be read.
+   */
+  public boolean isTaggedToExpire(SnapshotName name) throws InterruptedException {
+    try {
+      return periodOf(name).isExpiredByTag(catalog.readRetentionTag(name))
+          || !catalog.isListed(name);
+    } catch (BucketException unknown) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether the last backup may have tagged a listed snapshot to expire. This allows a day
+   * of slack: if S3 expires a neighbor first, the period can seem up to a day longer, because it
+   * counts from a later snapshot, or the snapshot has become the first of its day.
+   */
+  public boolean mayHaveExpired(SnapshotName name) {
+    RetentionPeriod period = periods.get(name);
+    if (period == null) {
+      return false;
+    }
+    Instant lastBackup = listing.newestTime();
+    Instant ruleApplies =
+        RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
+    return !ruleApplies.isAfter(lastBackup)
+        && period.end().isBefore(lastBackup.plus(Duration.ofDays(1)));
+  }
+
+  /**
+   * Returns when a backup may tag a snapshot for expiration. The snapshot's existing retention tag
+   * can extend its retention period, and so can a change of the cluster just before or after it.
+   * Costs up to three S3 requests. If the snapshot or a neighbor can't be read, the longest period
+   * applies, because a failed read must never shorten retention.
+   */
+  public Instant expiryTime(RetentionPeriod period, Optional<String> tag)
+      throws IOException, InterruptedException {
+    return findExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
+  }
+
+  /**
+   * Returns when a backup may tag a snapshot for expiration, or nothing if the answer depends on a
+   * snapshot that can't be read. {@link #expiryTime} assumes the longest period in that case.
+   */
+  public Optional<Instant> findExpiryTime(RetentionPeriod period, Optional<String> tag)
+      throws IOException, InterruptedException {
+    Instant storedAt = period.snapshot().storedAt();
+    RetentionPeriod kept =
+        tag.map(value -> period.atLeast(RetentionTag.expiryTimeOf(value, storedAt, days)))
+            .orElse(period);
+    Instant longest = kept.extendedToLongestTier(days).end();
+    return longest.isAfter(kept.end())
+        ? isAtClusterChange(period.snapshot()).map(atChange -> atChange ? longest : kept.end())
+        : Optional.of(kept.end());
+  }
+
+  /**
+   * Returns whether a snapshot is the last one before a change of the cluster, such as a rebuild,
+   * or the first one after the change. Returns nothing if the snapshot or a neighbor is gone or
+   * can't be read.
+   */
+  private Optional<Boolean> isAtClusterChange(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    List<ListedSnapshot> newestFirst = listing.snapshots();
+    int index = newestFirst.indexOf(snapshot);
+    List<BucketObject> oldestFirst = new ArrayList<>();
+    for (int i = Math.min(index + 1, newestFirst.size() - 1); i >= index - 1; i--) {
+      Optional<BucketObject> stored = find(newestFirst.get(i).name());
+      if (stored.isEmpty()) {
+        return Optional.empty();
+      }
+      oldestFirst.add(stored.get());
+    }
+    // Check the cluster-change metadata of only this snapshot and its newer neighbor. The older
+    // neighbor's metadata describes an earlier change, between that neighbor and its predecessor.
+    return Optional.of(
+        oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::recordsClusterChange)
+            || IntStream.range(1, oldestFirst.size())
+                .anyMatch(i ->
+                    ObjectMetadata.clusterChangedBetween(
+                        oldestFirst.get(i - 1), oldestFirst.get(i))));
+  }
+
+  private Optional<BucketObject> find(SnapshotName name) throws IOException, InterruptedException {
+    if (!objects.containsKey(name)) {
+      // Treat a refused request like a missing snapshot.
+      Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name))
+          .flatMap(found -> found)
+          .ifPresent(stored -> objects.put(name, stored));
+    }
+    return Optional.ofNullable(objects.get(name));
+  }
+}

@@ -1,0 +1,50 @@
+package vaultsnapshot.core.catalog;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+
+/**
+ * The spare keys under a cluster's S3 prefix. They never expire, because old snapshots need old
+ * spare keys.
+ */
+public record SpareKeyStore(Bucket bucket) {
+  /**
+   * Returns the S3 prefix of the spare keys. The IAM policies in template.yaml prevent both Lambda
+   * functions from writing under it.
+   */
+  public String prefix() {
+    return bucket.settings().keyPrefix() + "spare-keys/";
+  }
+
+  /** Returns the S3 keys of the spare key files, oldest first. */
+  public List<String> list() throws BucketException, InterruptedException {
+    return bucket.listFirstPage(prefix(), true).stream()
+        .filter(key -> key.endsWith(".json"))
+        .toList();
+  }
+
+  /** Returns the content of the spare key file with this S3 key, or nothing if it doesn't exist. */
+  public Optional<String> readText(String key) throws BucketException, InterruptedException {
+    return bucket.readText(key, SpareKey.MAX_BYTES);
+  }
+
+  /** Stores a spare key, and returns the new object's S3 key. */
+  public String add(SpareKey spare) throws BucketException, InterruptedException {
+    String json = spare.toJson();
+    // Put a hash of the content in the S3 key, because two commands can run in the same second, and
+    // a spare key must never be overwritten.
+    String key =
+        "%s%s-%.8s.json"
+            .formatted(
+                prefix(),
+                SnapshotName.formatTime(Instant.parse(spare.createdAt())),
+                Sha256.hex(json.getBytes(StandardCharsets.UTF_8)));
+    bucket.putIdempotently(key, json);
+    return key;
+  }
+}

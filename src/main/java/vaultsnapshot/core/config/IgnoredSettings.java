@@ -1,0 +1,51 @@
+package vaultsnapshot.core.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.InputProblems;
+
+/**
+ * What the user has configured for connections to Vault, but has no effect. That may explain why
+ * {@code vault} connects, and this client doesn't.
+ *
+ * @param skippedCaCertificates a description of each CA certificate that Java can't parse
+ * @param emptyCaFile the file in VAULT_CACERT if it is empty
+ * @param variables the names of the environment variables that are set, but ignored
+ */
+public record IgnoredSettings(
+    List<String> skippedCaCertificates, Optional<String> emptyCaFile, List<String> variables) {
+  public static final IgnoredSettings NONE =
+      new IgnoredSettings(List.of(), Optional.empty(), List.of());
+
+  /** Returns sentences, without their periods, for the error of a failed connection. */
+  public List<String> describe() {
+    List<String> sentences = new ArrayList<>();
+    describeSkippedCaCertificates().ifPresent(sentences::add);
+    emptyCaFile.ifPresent(
+        file -> sentences.add("VAULT_CACERT is '%s', which is an empty file".formatted(file)));
+    if (!variables.isEmpty()) {
+      sentences.add(
+          "These variables are set, but vault-snapshot ignores them: "
+              + String.join(", ", variables));
+    }
+    return sentences;
+  }
+
+  /** Returns a warning for each skipped CA, which may be the one that Vault uses next. */
+  public List<String> caWarnings() {
+    return skippedCaCertificates.stream()
+        .map(
+            "Skipped %s, because Java can't parse it. Backups will fail if Vault's certificate comes to depend on that CA. Copy the whole certificate again, or remove it."
+                ::formatted)
+        .toList();
+  }
+
+  public Optional<String> describeSkippedCaCertificates() {
+    return skippedCaCertificates.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "These CAs were skipped, because Java can't parse them: "
+                + InputProblems.joinFirstTen(skippedCaCertificates, ", "));
+  }
+}

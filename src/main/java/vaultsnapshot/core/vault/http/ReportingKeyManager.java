@@ -1,0 +1,55 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509KeyManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leaves the choice of a client certificate to the JVM, and reports that a server has asked for
+ * one. Neither a TLS session nor its errors show that.
+ */
+final class ReportingKeyManager extends X509ExtendedKeyManager {
+  /** Runs when the server asks. The JVM calls a key manager on the thread of the handshake. */
+  static final ScopedValue<Runnable> ON_REQUEST = ScopedValue.newInstance();
+
+  private final X509KeyManager keys;
+
+  ReportingKeyManager(X509KeyManager keys) {
+    this.keys = keys;
+  }
+
+  @Override
+  public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+    ON_REQUEST.orElse(() -> {}).run();
+    return keys.chooseClientAlias(types, issuers, socket);
+  }
+
+  @Override
+  public String[] getClientAliases(String type, Principal[] issuers) {
+    return keys.getClientAliases(type, issuers);
+  }
+
+  @Override
+  public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+    return keys.chooseServerAlias(type, issuers, socket);
+  }
+
+  @Override
+  public String[] getServerAliases(String type, Principal[] issuers) {
+    return keys.getServerAliases(type, issuers);
+  }
+
+  @Override
+  public X509Certificate[] getCertificateChain(String alias) {
+    return keys.getCertificateChain(alias);
+  }
+
+  @Override
+  public PrivateKey getPrivateKey(String alias) {
+    return keys.getPrivateKey(alias);
+  }
+}

@@ -1,0 +1,24 @@
+package vaultsnapshot.core.vault.login;
+
+/** The result of revoking a token. */
+public sealed interface SessionEndResult {
+  record Revoked() implements SessionEndResult {}
+
+  /**
+   * The token needs no revocation: it is a batch token, Vault revokes it at its use limit, or it is
+   * stored in the Secrets Manager secret and every backup reuses it.
+   */
+  record NotNeeded(String reason) implements SessionEndResult {}
+
+  /**
+   * The token from the Secrets Manager secret couldn't be renewed, so it will expire. The reason
+   * says what to change.
+   */
+  record NotRenewed(String reason) implements SessionEndResult {}
+
+  /**
+   * The revocation failed, so the token stays valid until it expires. The reason says what to
+   * change.
+   */
+  record Failed(String reason) implements SessionEndResult {}
+}
