@@ -121,7 +121,12 @@ final class ArchitectureTest {
           "recovery.snapshot.items",
           "recovery.snapshot.kv",
           "recovery.snapshot.unseal",
+          "recovery.snapshot.spare",
+          "recovery.snapshot.origin",
+          "recovery.snapshot.leases",
           "recovery.snapshot",
+          "recovery.snapshot.mounts",
+          "recovery.snapshot.names",
           "recovery.snapshot.seal",
           "recovery.snapshot.storage",
           "recovery.snapshot.unpacked",
@@ -252,7 +257,8 @@ final class ArchitectureTest {
                     .matches(
                         "(SealedSnapshot|SnapshotUnsealer|SpareKeys)\\.unseal.*|OpenSnapshot\\.<init>|Provenance\\.of"))
             .map(access -> access.getOriginOwner())
-            .filter(type -> !layer(type).matches("recovery\\.(trust|snapshot|snapshot\\.unseal)"))
+            .filter(type ->
+                !layer(type).matches("recovery\\.(trust|snapshot|snapshot\\.(unseal|spare))"))
             .map(JavaClass::getSimpleName)
             .collect(Collectors.toSet());
 

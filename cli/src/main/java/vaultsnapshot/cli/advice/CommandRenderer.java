@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.HistoryOption;
 import vaultsnapshot.recovery.cluster.UrlPaths;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**

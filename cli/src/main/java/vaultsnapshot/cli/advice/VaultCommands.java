@@ -2,7 +2,7 @@ package vaultsnapshot.cli.advice;
 
 import java.util.Optional;
 import vaultsnapshot.recovery.cluster.UrlPaths;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Renders {@code vault} commands that write without asking. Their options name the cluster and the

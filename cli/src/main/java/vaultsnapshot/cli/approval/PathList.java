@@ -22,7 +22,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /**
  * Reads the file passed to {@code --paths}, which contains output lines of {@code diff} or plain

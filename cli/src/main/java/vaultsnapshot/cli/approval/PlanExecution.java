@@ -34,9 +34,9 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.RunLimitedToSavedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.vault.VaultVariables;
 
 /**

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Describes the command and paths that a saved plan was made from. The plan's changes alone don't

@@ -13,8 +13,8 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.Replannable;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A {@link PlannedRun}, with what the CLI needs to show its plan, exclude paths from it, save it

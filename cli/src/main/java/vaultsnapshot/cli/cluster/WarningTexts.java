@@ -11,8 +11,8 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.origin.TestedVersions;
 
 /** The messages for the warnings of the pre-restore checks, and of a rewritten snapshot. */
 public final class WarningTexts {

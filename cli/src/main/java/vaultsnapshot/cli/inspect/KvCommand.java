@@ -23,11 +23,11 @@ import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */

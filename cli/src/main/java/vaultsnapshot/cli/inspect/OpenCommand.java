@@ -33,9 +33,9 @@ import vaultsnapshot.recovery.server.ServerVariables;
 import vaultsnapshot.recovery.server.TemporaryServer;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /** Opens a snapshot in a temporary server. */
 @Command(

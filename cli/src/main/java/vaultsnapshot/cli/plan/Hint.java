@@ -2,7 +2,7 @@ package vaultsnapshot.cli.plan;
 
 import java.util.Optional;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Advice that only the text of a plan has. Unlike a note, it is neither in the JSON nor in a saved

@@ -11,7 +11,7 @@ import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A plan with everything that its reader needs to know. The text and the JSON are both rendered

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.recover.SingleSecret;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.recover.api.RetainedVersionFinder;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.RetainedVersion;
 
 /**

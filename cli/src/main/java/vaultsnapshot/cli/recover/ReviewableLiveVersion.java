@@ -16,7 +16,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
 final class ReviewableLiveVersion implements ReviewableRun {

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
 
 /** A plan of {@code recover} as the CLI shows and confirms it. */

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.search.SnapshotEdits;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Tracks the items that would have been recreated by plans that the user skipped with the prompt's

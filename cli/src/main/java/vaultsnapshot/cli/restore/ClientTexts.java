@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
-import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps for Vault's clients after a restore. */
 final class ClientTexts {

@@ -16,7 +16,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
-import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /**
  * The part of a restore's plan about side effects on keys, passwords, tokens and leases. It shows

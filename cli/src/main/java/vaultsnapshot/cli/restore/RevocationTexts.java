@@ -10,8 +10,8 @@ import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.OperatorLogin;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
-import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps that revoke tokens that shouldn't be valid after a restore. */
 record RevocationTexts(TargetCluster target, CommandRenderer commands) {

@@ -9,7 +9,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The file with all paths of a run's plan, by which {@link EarlierRuns} tells whether the run

@@ -22,8 +22,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Takes a snapshot before a plan's first write and another after its last, and says how to revert

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.undo.RevertRules;
 
 /** What the {@code undo} command that reverts a run selects. */

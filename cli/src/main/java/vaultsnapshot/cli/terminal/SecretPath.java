@@ -4,7 +4,7 @@ import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /**
  * Parses a secret's path in any form that {@code vault kv get} accepts. A trailing slash is kept,

@@ -16,7 +16,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Words the refusals of an unattended {@code undo} whose snapshots cover more than the typed times,

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
 import vaultsnapshot.recovery.undo.PlannedUndo;
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.snapshot.AuthKind;
+import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Everything that a run will write. The plan that the user reviews is derived from its steps. */
 public final class WritePlan {

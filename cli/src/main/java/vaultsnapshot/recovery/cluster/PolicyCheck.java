@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * How an item in a snapshot differs from the running cluster, and what writing it back would do.

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * The indexes of item IDs in the snapshot being recovered from, and in a fresh snapshot of the

@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.compare;
 
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * The item that an ID identifies.

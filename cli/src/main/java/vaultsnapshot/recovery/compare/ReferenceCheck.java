@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Checks that a plan's writes break no working reference from one item to another item's ID, for

@@ -3,10 +3,10 @@ package vaultsnapshot.recovery.merge;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A cluster at one point in time: all its mounts, and those items that an incident has touched.

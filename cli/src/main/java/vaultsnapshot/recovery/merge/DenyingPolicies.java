@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
 
 /** Finds the ACL policies that have a {@code deny} rule. Losing one can open access. */

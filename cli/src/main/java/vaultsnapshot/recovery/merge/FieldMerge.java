@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Takes an incident's changes out of one item, as {@code git revert} does with the lines of a file.

@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.merge;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Identifies an item or mount across the three states of the merge: before the incident, after it,

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The result of the three-way merge: the writes still needed to revert an incident, and the changes

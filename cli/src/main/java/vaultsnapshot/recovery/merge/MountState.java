@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.merge;
 
 import java.util.List;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A mount in one state of the cluster: before the incident, after it, or now.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * Merges KV secrets. Secrets are matched by their engine and name. A secret's whole value is merged

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.Lease;
-import vaultsnapshot.recovery.snapshot.Leases;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Leases;
 
 /** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
 public final class Expiries {

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.WriteCounters;
 import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.vault.SessionPinning;
 
 /** Detects the writes that the cluster has made since a pause attempt took its snapshot. */

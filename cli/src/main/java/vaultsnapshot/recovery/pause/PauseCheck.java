@@ -15,10 +15,10 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.Standbys;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.PolicyName;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.vault.DataApi;
 

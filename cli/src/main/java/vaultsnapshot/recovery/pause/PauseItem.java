@@ -9,12 +9,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.UrlPaths;
 import vaultsnapshot.recovery.compare.RecordComparison;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.vault.DataApi;
 
 /**

@@ -15,13 +15,13 @@ import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.restore.check.UploadCheck;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * What {@code recover} or {@code undo} will do while the clients are paused. Computing it changes

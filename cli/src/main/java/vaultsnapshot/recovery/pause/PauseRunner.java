@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /**

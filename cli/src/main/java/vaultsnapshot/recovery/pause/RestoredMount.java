@@ -10,10 +10,10 @@ import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.vault.DataApi;
 
 /** Makes sure that a mount works after the restore that brings it back. */

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
 import java.io.IOException;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Tells which paths a planner has compared with the snapshot. A path that a plan doesn't list is

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.AuthKind;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
 
 /**
  * Describes differing fields for a plan. Plans end up in tickets and pull requests, so a value

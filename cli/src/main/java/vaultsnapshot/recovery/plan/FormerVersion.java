@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.plan;
 
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * An earlier KV v2 version that stays readable, unless a {@code max_versions} that the token can't

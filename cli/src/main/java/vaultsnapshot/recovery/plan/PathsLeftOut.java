@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.plan;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The exact paths of changes that were taken out of a plan.

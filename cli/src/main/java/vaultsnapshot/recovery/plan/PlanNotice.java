@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
 import java.util.List;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** The codes of the notes that are caveats about a mount, or about a whole plan or result. */
 public enum PlanNotice implements Note.Code {

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** How a requested path is recovered. {@link Router} chooses it once for each path. */
 sealed interface Route {

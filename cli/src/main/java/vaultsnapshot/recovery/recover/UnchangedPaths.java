@@ -15,10 +15,10 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 

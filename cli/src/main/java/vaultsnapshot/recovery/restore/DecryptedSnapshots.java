@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.Provenance;
+import vaultsnapshot.recovery.snapshot.origin.Provenance;
 
 /**
  * The decrypted snapshots that are available for planning a restore. Restoring a snapshot unchanged

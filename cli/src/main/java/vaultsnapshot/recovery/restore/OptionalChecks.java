@@ -7,7 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.snapshot.UnknownContent;
+import vaultsnapshot.recovery.snapshot.edit.UnknownContent;
 
 /** Runs the checks that a restore can do without, and remembers why some have failed. */
 public final class OptionalChecks {

@@ -8,10 +8,10 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
-import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.vault.DataApi;
 
 /**

@@ -15,10 +15,10 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
-import vaultsnapshot.recovery.snapshot.Lease;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * The tokens and auth methods of a snapshot that work once it is restored.

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A plan that was saved to a file, as its reviewer has seen it. It only limits what a later run may

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A freshly planned run, limited to the changes that a saved plan lists.

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * The mount tables of a namespace in a snapshot, which list its secrets engines and auth methods.

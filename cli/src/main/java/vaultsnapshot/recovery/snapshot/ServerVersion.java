@@ -33,7 +33,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
    * The storage key of a policy that is built into Vault 2.0. Its presence tells Vault 2.0 from
    * OpenBao 2.0.
    */
-  static final String VAULT_POLICY = "sys/policy/default-ceiling";
+  public static final String VAULT_POLICY = "sys/policy/default-ceiling";
 
   private record Installed(@SerializedName("TimestampInstalled") Instant time) {}
 
@@ -58,7 +58,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
    * Returns the newest version that a cluster ever ran, judging by its storage keys in {@code
    * core/}.
    */
-  static ServerVersion newest(Set<String> keys) {
+  public static ServerVersion newest(Set<String> keys) {
     return new ServerVersion(
         isOpenBao(keys),
         keys.stream()
@@ -68,7 +68,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
   }
 
   /** Detects OpenBao from the storage keys in {@code core/}, and from {@link #VAULT_POLICY}. */
-  static boolean isOpenBao(Set<String> keys) {
+  public static boolean isOpenBao(Set<String> keys) {
     return hasOpenBaosForm(keys) || isOpenBao20(keys);
   }
 
@@ -80,7 +80,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
    * Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the
    * entries that Vault 2.0 writes are missing.
    */
-  static boolean isOpenBao20(Set<String> keys) {
+  public static boolean isOpenBao20(Set<String> keys) {
     return !hasOpenBaosForm(keys)
         && !keys.contains(VAULT_AUTOPILOT)
         && !keys.contains(VAULT_POLICY)
@@ -110,7 +110,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
   }
 
   /** Returns the version without its patch number, such as 2.7. */
-  ServerVersion minor() {
+  public ServerVersion minor() {
     return new ServerVersion(
         isOpenBao,
         number.map(

@@ -12,11 +12,11 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Keeps items with damaged storage records out of the merge, which would otherwise treat them as

@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MountHash;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
@@ -25,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * The items and settings of one mount in one snapshot. They stay usable after the snapshot is

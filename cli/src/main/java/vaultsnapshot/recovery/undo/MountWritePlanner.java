@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**

@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * One planned run of {@code undo}: the plan, and the state of the cluster that it is based on.

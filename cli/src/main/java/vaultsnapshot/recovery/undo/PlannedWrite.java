@@ -6,7 +6,7 @@ import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MountHash;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A write that the merge wants, with the decision whether to make it through the API or during a

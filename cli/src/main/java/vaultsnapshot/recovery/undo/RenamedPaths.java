@@ -13,8 +13,8 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Translates the names that items have after an incident to those that {@code diff} prints. A path

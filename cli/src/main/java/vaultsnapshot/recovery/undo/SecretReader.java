@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * Reads the settings, version information and value hashes of selected secrets in one KV engine of

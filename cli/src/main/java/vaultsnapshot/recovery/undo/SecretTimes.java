@@ -8,11 +8,11 @@ import java.util.Map;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Finds out when the secrets that an incident changed were written or deleted. This covers only KV

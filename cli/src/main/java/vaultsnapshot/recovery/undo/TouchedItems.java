@@ -16,9 +16,7 @@ import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -30,6 +28,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Collects the items that an incident changed or deleted, and reads that same set of items from

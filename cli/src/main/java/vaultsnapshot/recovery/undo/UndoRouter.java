@@ -14,12 +14,12 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
 

@@ -20,10 +20,10 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PolicySources;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.vault.DataApi;
 

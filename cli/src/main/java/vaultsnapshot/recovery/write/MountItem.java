@@ -13,8 +13,6 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
@@ -23,6 +21,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * One item of a mount in a snapshot. It is used to recover a deleted mount without the items that

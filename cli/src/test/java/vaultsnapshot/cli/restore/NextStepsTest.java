@@ -12,7 +12,7 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
-import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.support.plans.Comparisons;
 
 final class NextStepsTest {

@@ -15,9 +15,9 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SamplePlans;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 

@@ -25,7 +25,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SamplePlans;
 
 /** Which files a run has in each phase. */

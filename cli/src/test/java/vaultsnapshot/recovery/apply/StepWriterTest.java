@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.vault.SampleResponse;
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 final class ActivityTest {
   private static final List<NamespacedMount> ENGINES =

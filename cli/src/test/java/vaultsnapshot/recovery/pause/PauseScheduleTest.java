@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.WriteCounters.UnusableReason;
-import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.support.Seed;
 
 final class PauseScheduleTest {

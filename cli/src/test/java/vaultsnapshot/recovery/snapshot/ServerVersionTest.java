@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 

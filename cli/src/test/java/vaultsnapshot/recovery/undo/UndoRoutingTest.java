@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 

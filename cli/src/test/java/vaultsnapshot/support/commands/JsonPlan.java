@@ -13,7 +13,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 
 /**

@@ -10,7 +10,7 @@ import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 

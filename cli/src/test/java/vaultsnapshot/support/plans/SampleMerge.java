@@ -21,11 +21,11 @@ import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Merges {@link SampleState states}, and describes the result in a short text: first the writes,

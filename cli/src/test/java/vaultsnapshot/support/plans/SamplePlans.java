@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /** Plans for the tests that need no server. */

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 

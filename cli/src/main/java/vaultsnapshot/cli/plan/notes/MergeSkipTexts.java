@@ -13,9 +13,9 @@ import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 public final class MergeSkipTexts {

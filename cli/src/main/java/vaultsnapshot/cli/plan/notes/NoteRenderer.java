@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /**
  * Renders a note of a plan, which has only a code, paths and values, as a message. Also has helpers

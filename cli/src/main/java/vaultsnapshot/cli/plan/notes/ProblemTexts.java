@@ -9,8 +9,8 @@ import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */

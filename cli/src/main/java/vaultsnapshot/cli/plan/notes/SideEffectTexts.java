@@ -3,7 +3,7 @@ package vaultsnapshot.cli.plan.notes;
 import java.util.List;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /** The wording for what a write does beyond changing fields. */
 final class SideEffectTexts {

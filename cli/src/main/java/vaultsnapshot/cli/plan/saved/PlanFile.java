@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The contents of a saved plan, or of the JSON record of a finished or interrupted run. {@code

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Parses the JSON that {@link PlanJson} writes into a {@link Plan}. It reads each note's code and

@@ -23,7 +23,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.PlanMacs;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A plan that {@code --out} saved to a file, to be reviewed and later applied with {@code --plan}.

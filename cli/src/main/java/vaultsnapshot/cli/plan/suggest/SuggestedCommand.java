@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A {@code recover} or {@code undo} command as a value. Every suggestion is derived from the

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Builds the end of each sentence of advice in a plan, such as the part after "To replace it, ".

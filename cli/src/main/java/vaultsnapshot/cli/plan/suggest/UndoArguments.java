@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The arguments of {@code undo}, as a saved plan stores them. Paths include their namespace.

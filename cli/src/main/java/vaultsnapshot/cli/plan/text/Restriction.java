@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.VaultCommands;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The kinds of items that can lock clients out just by being added. {@code undo} deletes nothing,

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
-import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 

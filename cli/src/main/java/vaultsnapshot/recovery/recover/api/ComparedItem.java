@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** An item that is written only if it still differs from the snapshot as it did in the plan. */
 final class ComparedItem implements Probe {

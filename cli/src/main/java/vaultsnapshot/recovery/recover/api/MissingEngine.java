@@ -16,9 +16,9 @@ import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** Enables a secrets engine that is in the snapshot, but missing from the running cluster. */

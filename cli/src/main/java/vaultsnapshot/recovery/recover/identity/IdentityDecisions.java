@@ -27,8 +27,8 @@ import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
 

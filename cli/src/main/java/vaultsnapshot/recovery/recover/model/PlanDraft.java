@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 
 /**
  * Collects the results of planning a {@code recover} run: the decision for each item, and what the

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.PathPrefixes;
+import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 
 /**
  * The requested and excluded paths of a {@code recover} run, which decide whether an item is

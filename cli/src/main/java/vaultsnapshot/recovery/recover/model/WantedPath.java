@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.snapshot.IdentityPath;
-import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * A path that the user has asked to recover.

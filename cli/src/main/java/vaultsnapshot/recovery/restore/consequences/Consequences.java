@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * How a restore affects what it can't revert: external databases, existing ciphertexts and clients.

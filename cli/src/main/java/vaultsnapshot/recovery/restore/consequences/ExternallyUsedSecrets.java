@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -24,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * The secrets in a snapshot that something outside Vault depends on: keys that have encrypted or

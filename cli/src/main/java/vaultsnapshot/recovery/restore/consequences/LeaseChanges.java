@@ -15,10 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.Lease;
-import vaultsnapshot.recovery.snapshot.Leases;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Leases;
 
 /**
  * What a restore does to tokens and leases.

@@ -12,9 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.FilteredArchive;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ReadEffect;
@@ -27,6 +25,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * Maps damaged records to the items that they belong to, using their storage keys and related

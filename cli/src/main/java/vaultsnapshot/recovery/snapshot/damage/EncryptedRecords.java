@@ -7,12 +7,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.TestedVersions;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.origin.TestedVersions;
 
 /** Decides which records of a snapshot should be decryptable with the cluster's keyring. */
 final class EncryptedRecords {

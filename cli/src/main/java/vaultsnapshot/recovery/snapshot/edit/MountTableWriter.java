@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** Rewrites the mount tables of a namespace. */
 record MountTableWriter(MountTables tables, ChangedEntries changes) {

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /**
  * The plugin of a secrets engine, auth method or database connection.

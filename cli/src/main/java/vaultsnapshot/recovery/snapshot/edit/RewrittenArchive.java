@@ -15,7 +15,6 @@ import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;

@@ -11,8 +11,8 @@ import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.AuthKind;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
 
 /**
  * The {@link ItemTable} rows, which map storage records to items, for the auth methods that Vault

@@ -11,8 +11,8 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * The {@link ItemTable} rows, which map storage records to items, for the secrets engines that

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.PolicyName;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * All entities and groups of a namespace. The server stores local aliases separately, but this

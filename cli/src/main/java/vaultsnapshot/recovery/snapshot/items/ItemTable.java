@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * A table that maps storage records to items, and says which of an item's fields may be displayed

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.snapshot.items;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** The secrets engines that rotate the passwords of static roles on their own. */
 public enum RotatingEngine {

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
  * Marks the recovered static roles and LDAP library accounts whose passwords must be rotated,

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * A KV secrets engine.

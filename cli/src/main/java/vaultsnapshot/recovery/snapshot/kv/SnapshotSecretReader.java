@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** Reads the versions at one path of a snapshot's KV engine. The secret may not exist. */
 public final class SnapshotSecretReader {

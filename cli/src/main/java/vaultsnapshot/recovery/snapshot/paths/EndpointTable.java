@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** The API endpoints that use a named secret, role or key, and the item that each one uses. */
 final class EndpointTable {

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.snapshot.paths;
 
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * The item or prefix that a typed path means.

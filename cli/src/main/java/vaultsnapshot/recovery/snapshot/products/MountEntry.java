@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.snapshot.products;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**

@@ -8,11 +8,11 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
-import vaultsnapshot.recovery.snapshot.SpareKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.spare.SpareKeyMaker;
+import vaultsnapshot.recovery.snapshot.spare.SpareKeys;
 
 /**
  * Decrypts snapshots with spare keys, and prompts for the recovery keys that a spare key needs.

@@ -9,8 +9,8 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.vault.DataApi;
 
 /**

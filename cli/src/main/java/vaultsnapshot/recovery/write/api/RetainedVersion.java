@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * An earlier or soft-deleted version of a KV v2 secret that the running cluster still has, so that

@@ -9,9 +9,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** Compares and writes the stored items below {@code sys/}. */
 public final class SystemComparer {

@@ -21,8 +21,8 @@ import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * Compares and writes a transit key with all its versions. The API restores a missing key exactly

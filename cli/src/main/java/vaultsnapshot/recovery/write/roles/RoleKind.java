@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.write.roles;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * The kinds of roles that a single API request can revert, each with its paths and fields. The

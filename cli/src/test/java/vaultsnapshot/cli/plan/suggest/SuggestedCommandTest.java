@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 final class SuggestedCommandTest {

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**

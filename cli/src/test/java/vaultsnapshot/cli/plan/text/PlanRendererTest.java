@@ -44,7 +44,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.GoldenFile;
 import vaultsnapshot.support.plans.SamplePlans;
 

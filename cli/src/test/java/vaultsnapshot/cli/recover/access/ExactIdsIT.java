@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.clients.Authenticator;
 import vaultsnapshot.support.clients.IdToken;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.products.MountEntry;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 

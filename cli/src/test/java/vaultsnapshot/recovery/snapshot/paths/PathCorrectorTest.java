@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.terminal.SecretPath;
-import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.support.Seed;
 
 final class PathCorrectorTest {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.spare;
 
 import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealedChecksums;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.names;
 
 import java.util.Collection;
 import java.util.Locale;

@@ -1,6 +1,7 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.mounts;
 
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * A secrets engine or auth method in its namespace.

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.spare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.origin;
 
 import java.nio.ByteBuffer;
 import vaultsnapshot.core.archive.SealFingerprint;

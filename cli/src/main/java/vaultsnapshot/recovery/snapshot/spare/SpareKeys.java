@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.spare;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -11,6 +11,8 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;

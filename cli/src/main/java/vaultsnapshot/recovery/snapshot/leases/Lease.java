@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.leases;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.origin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.support.Repository;
 
 final class TestedVersionsTest {

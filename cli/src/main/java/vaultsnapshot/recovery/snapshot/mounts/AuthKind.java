@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.mounts;
 
 import java.util.List;
 import java.util.Optional;

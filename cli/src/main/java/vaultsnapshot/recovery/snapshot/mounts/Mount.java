@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.mounts;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -60,7 +60,8 @@ public record Mount(String table, JsonObject tableEntry) {
    *
    * @throws ExplainedException if the mount lacks a field that this class needs
    */
-  static Mount read(String key, String table, JsonObject tableEntry) throws ExplainedException {
+  public static Mount read(String key, String table, JsonObject tableEntry)
+      throws ExplainedException {
     Mount mount = new Mount(table, tableEntry);
     boolean isVersioned = typeAndVersionOf(tableEntry).equals(KV_V2);
     if (Stream.of("path", "type", "uuid").map(mount::text).anyMatch(String::isEmpty)
@@ -188,7 +189,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * Returns a pattern for the storage keys that a newly enabled, empty mount of this type already
    * has.
    */
-  Pattern initialEntries() {
+  public Pattern initialEntries() {
     return Pattern.compile(
         switch (typeAndVersionOf(tableEntry)) {
           case KV_V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
@@ -229,7 +230,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * Returns whether the mount belongs to the root namespace according to its {@code namespace_id},
    * which Vault Enterprise sets for mounts in other namespaces.
    */
-  boolean isInRootNamespace() {
+  public boolean isInRootNamespace() {
     return Set.of("", "root").contains(Json.text(tableEntry, "namespace_id").orElse(""));
   }
 

@@ -1,10 +1,12 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.origin;
 
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.Authenticity;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 
 /**

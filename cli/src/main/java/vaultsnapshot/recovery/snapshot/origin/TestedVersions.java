@@ -1,9 +1,10 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.origin;
 
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 /**
  * The products and minor versions that the tests use, as servers or as recorded snapshots. {@code

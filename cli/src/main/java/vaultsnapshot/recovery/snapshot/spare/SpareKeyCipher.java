@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.spare;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.leases;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the leases and tokens of a snapshot one at a time, because there can be millions. */

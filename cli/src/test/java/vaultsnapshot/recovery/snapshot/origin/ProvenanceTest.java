@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.origin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Provenance.Verdict;
+import vaultsnapshot.recovery.snapshot.Authenticity;
+import vaultsnapshot.recovery.snapshot.KeyMaterial;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OtherClusterException;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.snapshot.origin.Provenance.Verdict;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.Rewrites;

@@ -1,10 +1,13 @@
-package vaultsnapshot.recovery.snapshot;
+package vaultsnapshot.recovery.snapshot.edit;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /**
