@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.lambda.AuditHandler;
 import vaultsnapshot.lambda.SnapshotHandler;
@@ -78,6 +78,7 @@ final class ArchitectureTest {
           "cli.options",
           "cli.selection",
           "cli.advice",
+          "cli.context",
           "cli.terminal",
           "stack.status",
           "stack.check",

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
-import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.text.Json;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.support.commands.Contexts;
 
 /** If VAULT_ADDR and BAO_ADDR differ, only commands that change no cluster run. */

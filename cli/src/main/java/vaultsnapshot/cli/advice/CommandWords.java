@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.terminal.SecretPath;
+import vaultsnapshot.cli.context.SecretPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**

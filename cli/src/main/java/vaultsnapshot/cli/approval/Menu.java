@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.tasks.Task;
 
 /** Reads answers on a terminal, and runs the offered choices until the user has decided. */

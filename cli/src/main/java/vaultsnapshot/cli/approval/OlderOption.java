@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.TimeConverter;
-import vaultsnapshot.cli.terminal.CommandContext;
 
 /**
  * The menu choice {@code [o]lder}, which searches older snapshots.

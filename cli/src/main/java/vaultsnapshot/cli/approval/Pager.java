@@ -2,8 +2,8 @@ package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
 import java.util.List;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Printable;

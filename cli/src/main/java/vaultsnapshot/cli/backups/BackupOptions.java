@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.backups;
 
 import picocli.CommandLine.Option;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.InvalidInputException;

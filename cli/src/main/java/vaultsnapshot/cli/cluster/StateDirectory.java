@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.account.HomeDirectory;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.recovery.restore.DiskSync;
 
 /** Chooses and creates the directory for the files that the CLI keeps between runs. */

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.ExitCode;
 
 /** Prints the script with which a shell completes commands and options. */
 @Command(

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SnapshotFile;
-import vaultsnapshot.cli.terminal.CommandContext;
 
 /** Finds the mistyped options that picocli would silently read as something else. */
 public record MisreadOptions(TypedLine line, CommandContext context) {

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.help;
 
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.config.Version;
 
 /** Prints the version. */

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.inspect;
 
 import com.google.gson.JsonObject;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.options;
 
 import java.io.IOException;
 import java.time.Duration;
-import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.options;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.TargetCluster;

@@ -3,12 +3,12 @@ package vaultsnapshot.cli.options;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.OtherToolHints;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 
 /** The options of commands that read secrets from a snapshot. */

@@ -2,7 +2,7 @@ package vaultsnapshot.cli.options;
 
 import java.io.IOException;
 import picocli.CommandLine.Option;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 
 /** The option {@code --yes}, which answers only the final confirmation, and no other prompt. */

@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.approval.PathList;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.FieldDiff;

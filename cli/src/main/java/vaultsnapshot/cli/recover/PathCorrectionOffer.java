@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;

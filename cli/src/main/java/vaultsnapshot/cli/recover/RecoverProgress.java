@@ -3,9 +3,9 @@ package vaultsnapshot.cli.recover;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.restore;
 
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.options.HostConfirmation;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.cluster.StateDirectory;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;

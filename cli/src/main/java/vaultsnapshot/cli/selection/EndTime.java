@@ -9,7 +9,7 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.cli.advice.TypedLine;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.selection;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 
 /** The snapshots of one cluster in the order of time, from which a command selects and searches. */
 public interface SnapshotHistory extends AutoCloseable {

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.advice.TypedLine;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**

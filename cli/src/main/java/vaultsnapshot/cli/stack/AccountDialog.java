@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.stack;
 
 import java.io.IOException;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.setup.DeployTarget;

@@ -70,7 +70,7 @@ public final class HiddenInput {
    * Discards what the user typed or pasted too early, so that a surplus unseal key doesn't answer
    * the next question. Input from a file or another program stays as it is.
    */
-  static void discardUnread() throws IOException, InterruptedException {
+  public static void discardUnread() throws IOException, InterruptedException {
     run(DISCARD);
   }
 

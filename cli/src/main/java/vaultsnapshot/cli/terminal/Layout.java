@@ -30,7 +30,7 @@ public record Layout(int width, Window window) {
     static final Window UNKNOWN = new Window(40, 10_000);
 
     /** Shortens a status line, because only the cursor's row can be erased. */
-    String cutToRow(String line) {
+    public String cutToRow(String line) {
       String cut = line;
       while (rowsOf(cut + " ") > 1) {
         cut = cut.substring(0, cut.offsetByCodePoints(cut.length(), -1));
@@ -144,7 +144,7 @@ public record Layout(int width, Window window) {
    * Prints text, wrapped and coloured unless the layout is plain. If the caller gives no colour, a
    * line's first word, such as "Warning", selects the colour.
    */
-  void println(PrintStream stream, String text, Colour given) {
+  public void println(PrintStream stream, String text, Colour given) {
     if (isPlain()) {
       stream.println(text);
       return;

@@ -11,7 +11,7 @@ public enum OutputMode {
   /** For a person who isn't offered {@code [d]etails}. */
   COMPACT_WITHOUT_DETAILS;
 
-  enum Place {
+  public enum Place {
     SCREEN,
     STATUS_LINE,
     HEADER,
@@ -19,7 +19,7 @@ public enum OutputMode {
     REVERT_FILE
   }
 
-  Place placeOf(TextKind kind) {
+  public Place placeOf(TextKind kind) {
     if (this == COMPLETE) {
       return Place.SCREEN;
     }

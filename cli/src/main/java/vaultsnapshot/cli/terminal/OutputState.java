@@ -16,9 +16,9 @@ public final class OutputState {
   private OutputMode outputMode = OutputMode.COMPLETE;
   private List<String> arguments = List.of();
 
-  OutputState() {}
+  public OutputState() {}
 
-  synchronized void makeCompact(List<String> typed) {
+  public synchronized void makeCompact(List<String> typed) {
     outputMode = OutputMode.COMPACT;
     arguments = List.copyOf(typed);
   }
@@ -43,7 +43,7 @@ public final class OutputState {
         : TextKind.CONSEQUENCE;
   }
 
-  synchronized boolean isFirstMention(String line) {
+  public synchronized boolean isFirstMention(String line) {
     return printedWarnings.add(line);
   }
 
@@ -56,7 +56,7 @@ public final class OutputState {
     return Set.copyOf(printedWarnings);
   }
 
-  synchronized void addSnapshotLine(String line) {
+  public synchronized void addSnapshotLine(String line) {
     snapshotLines.add(line);
   }
 
@@ -67,7 +67,7 @@ public final class OutputState {
     return taken;
   }
 
-  synchronized void addDetail(String line) {
+  public synchronized void addDetail(String line) {
     details.add(line);
   }
 

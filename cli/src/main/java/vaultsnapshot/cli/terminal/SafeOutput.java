@@ -19,7 +19,7 @@ public final class SafeOutput extends PrintStream {
     this(out, SecretsInArguments.NONE);
   }
 
-  SafeOutput(OutputStream out, SecretsInArguments secrets) {
+  public SafeOutput(OutputStream out, SecretsInArguments secrets) {
     super(out, true, StandardCharsets.UTF_8);
     this.secrets = secrets;
   }

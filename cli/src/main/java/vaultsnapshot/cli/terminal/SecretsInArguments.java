@@ -35,7 +35,7 @@ public final class SecretsInArguments {
   }
 
   /** Returns an object that also hides the secrets in these values. */
-  SecretsInArguments and(List<String> values) {
+  public SecretsInArguments and(List<String> values) {
     SecretsInArguments all = new SecretsInArguments(values);
     all.patterns.addAll(patterns);
     return all;

@@ -1,22 +1,25 @@
 package vaultsnapshot.cli.terminal;
 
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 
 /**
- * A terminal line that shows which of a series of steps is running. Unlike a {@link ProgressLine},
- * it can stay visible while other code runs that may print or prompt, because {@link
+ * A terminal line that shows which of a series of steps is running. Unlike a {@code ProgressLine},
+ * it can stay visible while other code runs that may print or prompt, because {@code
  * CommandContext} erases it before any output.
  */
 public final class StatusLine {
+  public static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
+
   private final PrintStream err;
   private boolean isVisible;
 
-  StatusLine(PrintStream err) {
+  public StatusLine(PrintStream err) {
     this.err = err;
   }
 
-  synchronized void show(String text) {
-    err.writeBytes(ProgressLine.CLEAR_LINE);
+  public synchronized void show(String text) {
+    err.writeBytes(CLEAR_LINE);
     err.print(text);
     err.flush();
     isVisible = true;
@@ -24,7 +27,7 @@ public final class StatusLine {
 
   public synchronized void erase() {
     if (isVisible) {
-      err.writeBytes(ProgressLine.CLEAR_LINE);
+      err.writeBytes(CLEAR_LINE);
       err.flush();
       isVisible = false;
     }

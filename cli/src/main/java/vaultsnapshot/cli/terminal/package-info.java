@@ -1,6 +1,6 @@
 /**
- * Asks questions and shows texts and progress on the user's terminal. Start reading at {@code
- * CommandContext}, which every command receives.
+ * Reads answers from the user's terminal, and lays out texts for it. Commands do both through
+ * {@code CommandContext}.
  */
 @NullMarked
 package vaultsnapshot.cli.terminal;

@@ -3,10 +3,10 @@ package vaultsnapshot.cli.undo;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotGap;
 import vaultsnapshot.cli.selection.TimeConverter;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 

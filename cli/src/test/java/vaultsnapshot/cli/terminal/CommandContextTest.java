@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.support.commands.Contexts;
 
 final class CommandContextTest {

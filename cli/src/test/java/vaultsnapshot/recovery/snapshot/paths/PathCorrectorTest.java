@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.terminal.SecretPath;
+import vaultsnapshot.cli.context.SecretPath;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.support.Seed;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import java.time.Duration;
 import java.time.Instant;

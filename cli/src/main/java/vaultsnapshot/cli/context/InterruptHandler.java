@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import vaultsnapshot.cli.terminal.StatusLine;
 import vaultsnapshot.core.backup.ProgressListener;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.text.Amounts;
@@ -21,7 +22,6 @@ import vaultsnapshot.core.text.Amounts;
 public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
-  static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
 
   private final CommandContext context;
   private final PrintStream err;
@@ -73,7 +73,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   private void print(String line) {
     if (terminal) {
-      err.writeBytes(CLEAR_LINE);
+      err.writeBytes(StatusLine.CLEAR_LINE);
       err.print(line);
       visible = true;
     } else {
@@ -101,7 +101,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   /** Erases the progress line from the terminal. */
   public synchronized void clear() {
     if (visible) {
-      err.writeBytes(CLEAR_LINE);
+      err.writeBytes(StatusLine.CLEAR_LINE);
       err.flush();
       visible = false;
     }

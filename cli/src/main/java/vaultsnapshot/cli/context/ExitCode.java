@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 /** The CLI's exit codes. After Ctrl-C, the JVM always exits with 130. */
 public final class ExitCode {

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,6 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.terminal.HiddenInput;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.OutputMode;
+import vaultsnapshot.cli.terminal.OutputState;
+import vaultsnapshot.cli.terminal.RedirectedOutput;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.StandardInput;
+import vaultsnapshot.cli.terminal.StatusLine;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.terminal;
+package vaultsnapshot.cli.context;
 
 import java.io.IOException;
 import java.util.Optional;
