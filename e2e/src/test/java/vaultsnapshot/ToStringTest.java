@@ -190,7 +190,7 @@ final class ToStringTest {
       case "Set" -> Set.of(sample(arguments[0]));
       case "SequencedSet" -> new LinkedHashSet<>(Set.of(sample(arguments[0])));
       case "NavigableSet" -> new TreeSet<>(Set.of(sample(arguments[0])));
-      case "Content" -> (LazyContent<String>) () -> CANARY;
+      case "LazyContent" -> (LazyContent<String>) () -> CANARY;
       case "Task" -> (Task<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);
