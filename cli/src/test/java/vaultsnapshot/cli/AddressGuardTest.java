@@ -42,7 +42,7 @@ final class AddressGuardTest {
 
   @Test
   void onlyCommandsThatChangeAClusterAreRefused() {
-    assertThat(withSubcommands(commands).filter(Commands::mayChangeCluster))
+    assertThat(withSubcommands(commands).filter(CommandPreparation::mayChangeCluster))
         .extracting(CommandLine::getCommandName)
         .containsExactlyInAnyOrder(
             "restore", "recover", "undo", "end-pause", "remove-peer", "join", "bootstrap", "setup");

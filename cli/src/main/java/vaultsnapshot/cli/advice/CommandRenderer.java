@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.context.HistoryOption;
 import vaultsnapshot.recovery.cluster.UrlPaths;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
@@ -47,19 +46,31 @@ public record CommandRenderer(
   /** A setting that a suggested command takes over from the running one. */
   public enum Inherited {
     SHARED_OPTIONS,
+    HISTORY,
     SPARE_KEY,
     PARALLELISM,
     NAMESPACE
   }
 
+  /** Returns the settings that a command accepts. A test compares them with its options. */
   public static Set<Inherited> inheritedBy(String command) {
     return switch (command) {
       case "recover" -> Set.of(Inherited.values());
-      case "undo" -> Set.of(Inherited.SHARED_OPTIONS, Inherited.PARALLELISM, Inherited.NAMESPACE);
+      case "undo" ->
+          Set.of(
+              Inherited.SHARED_OPTIONS,
+              Inherited.HISTORY,
+              Inherited.PARALLELISM,
+              Inherited.NAMESPACE);
       case "diff", "kv" ->
-          Set.of(Inherited.SHARED_OPTIONS, Inherited.SPARE_KEY, Inherited.NAMESPACE);
+          Set.of(
+              Inherited.SHARED_OPTIONS,
+              Inherited.HISTORY,
+              Inherited.SPARE_KEY,
+              Inherited.NAMESPACE);
       case "verify", "usage", "open", "restore" ->
-          Set.of(Inherited.SHARED_OPTIONS, Inherited.SPARE_KEY);
+          Set.of(Inherited.SHARED_OPTIONS, Inherited.HISTORY, Inherited.SPARE_KEY);
+      case "list" -> Set.of(Inherited.SHARED_OPTIONS, Inherited.HISTORY);
       case "show" -> Set.of(Inherited.NAMESPACE);
       case "raft", "end-pause" -> Set.of();
       default -> Set.of(Inherited.SHARED_OPTIONS);
@@ -204,7 +215,7 @@ public record CommandRenderer(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
-            HistoryOption.COMMANDS.contains(arguments.getFirst()) ? historyOption : "",
+            inherited.contains(Inherited.HISTORY) ? historyOption : "",
             inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
   }
 

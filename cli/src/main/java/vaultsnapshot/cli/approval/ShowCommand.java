@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.plan.saved.PlanFile;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
@@ -22,6 +24,7 @@ import vaultsnapshot.core.text.Printable;
  * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves
  * behind.
  */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
 @Command(
     name = "show",
     mixinStandardHelpOptions = true,

@@ -5,6 +5,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.FormerOptions;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.catalog.Receipt;
@@ -12,6 +14,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Takes a snapshot and stores it in S3. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.STORES_BACKUP})
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -33,13 +32,6 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 public final class ClusterChoice {
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
-
-  /**
-   * The commands that may guess their stack by searching the AWS Region, if neither an option nor
-   * samconfig.toml names it. Only commands that write nothing may guess.
-   */
-  private static final Set<String> READING_COMMANDS =
-      Set.of("list", "verify", "kv", "diff", "usage", "open");
 
   private final Optional<Path> samConfig;
   private Optional<BackupStack> stack = Optional.empty();
@@ -164,7 +156,7 @@ public final class ClusterChoice {
         .map(cluster -> cluster.command().root().commandLine())
         .map(CommandLine::getParseResult)
         .map(ParseResult::subcommand)
-        .filter(command -> READING_COMMANDS.contains(command.commandSpec().name()))
+        .filter(command -> Trait.MAY_GUESS_STACK.isDeclaredBy(command.commandSpec()))
         .filter(command -> !command.hasMatchedOption("--record"))
         .isPresent();
   }

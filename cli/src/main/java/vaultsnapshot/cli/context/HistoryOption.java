@@ -2,7 +2,6 @@ package vaultsnapshot.cli.context;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -14,10 +13,6 @@ import vaultsnapshot.recovery.history.HistoryAddress;
  */
 public final class HistoryOption {
   public static final String OPTION = "--history";
-
-  /** The commands that have the option, which are those that only read snapshots from storage. */
-  public static final Set<String> COMMANDS =
-      Set.of("list", "verify", "diff", "kv", "usage", "open", "recover", "undo", "restore");
 
   @Option(
       names = OPTION,

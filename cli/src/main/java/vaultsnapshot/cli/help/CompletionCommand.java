@@ -8,8 +8,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 
 /** Prints the script with which a shell completes commands and options. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,

@@ -9,8 +9,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 
 /** Prints the help of a command. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
 @Command(
     name = "help",
     mixinStandardHelpOptions = true,

@@ -4,9 +4,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.core.config.Version;
 
 /** Prints the version. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
 @Command(
     name = "version",
     mixinStandardHelpOptions = true,

@@ -17,6 +17,8 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.context.SecretPath;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.SnapshotReadOptions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.SafeOutput;
@@ -31,6 +33,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.MAY_GUESS_STACK})
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
@@ -43,6 +46,7 @@ public record KvCommand(CommandContext context) {
   private static final Gson JSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
 
+  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.READS_HISTORY})
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
@@ -126,6 +130,7 @@ public record KvCommand(CommandContext context) {
     }
   }
 
+  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.READS_HISTORY})
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,

@@ -19,6 +19,8 @@ import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
@@ -38,6 +40,7 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /** Opens a snapshot in a temporary server. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_HISTORY, Trait.MAY_GUESS_STACK})
 @Command(
     name = "open",
     mixinStandardHelpOptions = true,

@@ -10,6 +10,8 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.core.config.Environment;
@@ -24,6 +26,7 @@ import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Ends a pause that a killed {@code recover} or {@code undo} left behind. */
+@Traits(Trait.WITHOUT_AWS)
 @Command(
     name = "end-pause",
     mixinStandardHelpOptions = true,

@@ -10,6 +10,8 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.config.Environment;
@@ -27,6 +29,7 @@ import vaultsnapshot.vault.SystemApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Shows and changes the members of a Raft cluster. */
+@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
 @Command(
     name = "raft",
     mixinStandardHelpOptions = true,
@@ -36,6 +39,7 @@ import vaultsnapshot.vault.VaultVariables;
     synopsisSubcommandLabel = "COMMAND")
 public record RaftCommand(CommandContext context) {
 
+  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES})
   @Command(
       name = "peers",
       mixinStandardHelpOptions = true,

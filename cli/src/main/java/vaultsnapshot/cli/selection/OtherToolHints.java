@@ -167,7 +167,10 @@ public final class OtherToolHints {
         words.add(typed.get(i));
       }
     }
-    boolean hasOption = !words.isEmpty() && HistoryOption.COMMANDS.contains(words.getFirst());
+    boolean hasOption =
+        !words.isEmpty()
+            && CommandRenderer.inheritedBy(words.getFirst())
+                .contains(CommandRenderer.Inherited.HISTORY);
     if (!hasOption) {
       words = new ArrayList<>(List.of("list"));
     }

@@ -8,12 +8,15 @@ import picocli.CommandLine.Mixin;
 import vaultsnapshot.cli.backups.BackupOptions;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.BackupInvoker;
 import vaultsnapshot.stack.BackupStack;
 
 /** Invokes the deployed backup function. */
+@Traits(Trait.CHANGES_NO_CLUSTER)
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,

@@ -11,6 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Amounts;
@@ -27,6 +29,7 @@ import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.HealthProblem;
 
 /** Runs the setup check in the deployed function, and shows its result and the cluster's status. */
+@Traits(Trait.CHANGES_NO_CLUSTER)
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,

@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.plan.text.ShortPathList;
@@ -36,6 +38,7 @@ import vaultsnapshot.stack.setup.SetupRequest;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Prepares a cluster and {@code samconfig.toml} for {@code sam deploy}. */
+@Traits(Trait.PRECEDES_STACK)
 @Command(
     name = "setup",
     mixinStandardHelpOptions = true,

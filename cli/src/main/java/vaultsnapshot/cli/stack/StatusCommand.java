@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -25,6 +27,7 @@ import vaultsnapshot.stack.status.StackSearch;
 import vaultsnapshot.stack.status.StatusReader;
 
 /** Shows whether the backups of all clusters are healthy, or their history. */
+@Traits(Trait.CHANGES_NO_CLUSTER)
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,

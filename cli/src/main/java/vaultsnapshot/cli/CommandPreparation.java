@@ -1,0 +1,120 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.Trait;
+import vaultsnapshot.cli.help.ArgumentErrorText;
+import vaultsnapshot.cli.help.MisreadOptions;
+import vaultsnapshot.cli.options.AwsOptions;
+import vaultsnapshot.cli.terminal.RedirectedOutput;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.vault.VaultVariables;
+
+/** Checks what all commands have in common, and applies their shared options to the context. */
+record CommandPreparation(CommandContext context, ParseResult arguments) {
+
+  /**
+   * Prepares the parsed command to run.
+   *
+   * @throws ParameterException if the line or the variables are invalid
+   */
+  void checkAndApply(AwsOptions aws) throws IOException {
+    refuseVersionNumber();
+    refuseMisreadOptions();
+    if (!command().isUsageHelpRequested()) {
+      checkVaultVariables();
+    }
+    requireValidClusterName();
+
+    if (mayChangeCluster(command())) {
+      RedirectedOutput.startRecording();
+    }
+    context.aws().enableWarnings(context.clock(), context::warn);
+    aws.applyTo(context.aws());
+    context.historyOption().parse(context, arguments.originalArgs());
+    if (storesBackupInNamedCluster()) {
+      // The stack supplies the bucket, and is looked up with the AWS options from above.
+      context.clusterChoice().resolveStack(context);
+    }
+  }
+
+  static boolean mayChangeCluster(CommandLine command) {
+    return !Trait.CHANGES_NO_CLUSTER.isDeclaredBy(command.getCommandSpec());
+  }
+
+  /**
+   * Refuses a value after a subcommand's {@code --version}. In Vault's CLI, that selects a secret's
+   * version, so printing the program's version would look like a success.
+   */
+  private void refuseVersionNumber() {
+    CommandLine command = command();
+    boolean printsVersion = command.isVersionHelpRequested() && !command.isUsageHelpRequested();
+    if (command.getParent() != null && printsVersion && hasValueAfterVersion()) {
+      throw new ParameterException(
+          command,
+          "--version doesn't take a value."
+              + ArgumentErrorText.versionHint(command.getCommandSpec()));
+    }
+  }
+
+  private boolean hasValueAfterVersion() {
+    List<String> words = arguments.expandedArgs();
+    return IntStream.range(1, words.size())
+        .anyMatch(i -> words.get(i - 1).matches("-V|--version") && !words.get(i).startsWith("-"));
+  }
+
+  private void refuseMisreadOptions() {
+    MisreadOptions options = new MisreadOptions(TypedLine.of(command().getCommandSpec()), context);
+    boolean onlyPrintsHelp =
+        arguments.asCommandLineList().stream()
+            .anyMatch(level -> level.isUsageHelpRequested() || level.isVersionHelpRequested());
+    refuseIfPresent(onlyPrintsHelp ? options.findAccidentalHelp() : options.find());
+  }
+
+  /** Refuses to guess between VAULT_ and BAO_ variables before a write, and otherwise warns. */
+  private void checkVaultVariables() {
+    if (mayChangeCluster(command())) {
+      refuseIfPresent(VaultVariables.findConflict(context.environment()));
+    }
+    if (mayChangeCluster(command()) || has(Trait.READS_VAULT_VARIABLES)) {
+      VaultVariables.describeDifferences(context.environment()).ifPresent(context::warn);
+    }
+  }
+
+  private void requireValidClusterName() {
+    Optional<String> cluster = context.clusterChoice().option();
+    if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
+      throw new ParameterException(
+          command(),
+          "--cluster requires a cluster name, made of letters, digits, dots, dashes and underscores. 'vault-snapshot status' lists all clusters.");
+    }
+  }
+
+  private boolean storesBackupInNamedCluster() {
+    return has(Trait.STORES_BACKUP)
+        && context.clusterChoice().option().isPresent()
+        && !command().isUsageHelpRequested();
+  }
+
+  private void refuseIfPresent(Optional<String> problem) {
+    if (problem.isPresent()) {
+      throw new ParameterException(command(), problem.get());
+    }
+  }
+
+  private boolean has(Trait trait) {
+    return trait.isDeclaredBy(command().getCommandSpec());
+  }
+
+  /** Returns the innermost subcommand, such as {@code get} of {@code kv get}. */
+  private CommandLine command() {
+    return arguments.asCommandLineList().getLast();
+  }
+}

@@ -1,0 +1,88 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+import vaultsnapshot.account.CaBundle;
+import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.help.ArgumentErrorText;
+import vaultsnapshot.cli.help.MisreadOptions;
+import vaultsnapshot.cli.selection.SplitTimes;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Prints why a command failed, and chooses its exit code.
+ *
+ * @param onFailure receives the message, for the JSON document
+ */
+record FailureReporter(CommandContext context, Consumer<String> onFailure) {
+
+  int reportUsageError(ParameterException failure, String... arguments) {
+    ArgumentErrorText text = new ArgumentErrorText(List.of(arguments), failure);
+    report(explainSurplusWord(failure).orElseGet(text::message));
+    context.inform(text.advice());
+    return ExitCode.USAGE;
+  }
+
+  /** Explains an unexpected argument that is a mistyped option, or the second half of a time. */
+  private Optional<String> explainSurplusWord(ParameterException failure) {
+    if (!(failure instanceof UnmatchedArgumentException)) {
+      return Optional.empty();
+    }
+    TypedLine line = TypedLine.of(failure.getCommandLine().getCommandSpec());
+    return new MisreadOptions(line, context).find().or(() -> SplitTimes.find(line, context));
+  }
+
+  int reportFailure(Exception failure) {
+    switch (failure) {
+      case InterruptedException _, ClosedByInterruptException _ -> reportInterruption(failure);
+      case BackupException backup when backup.isExpected() -> report(withAdvice(failure));
+      case BackupException _ -> reportBug(failure);
+      case IOException _ -> report(withAdvice(failure));
+      default -> reportBug(failure);
+    }
+    return switch (failure) {
+      case InvalidInputException _ -> ExitCode.USAGE;
+      case DamagedArchiveException _ -> ExitCode.PROBLEM_FOUND;
+      default -> ExitCode.FAILED;
+    };
+  }
+
+  /** Our own interruptions say what state the cluster is in. The JDK's say nothing useful. */
+  private void reportInterruption(Exception interruption) {
+    String detail = Objects.requireNonNullElse(interruption.getMessage(), "");
+    boolean isFromJdk = detail.isEmpty() || detail.equals("sleep interrupted");
+    String message = isFromJdk ? "Interrupted." : detail;
+    context.inform(message);
+    onFailure.accept(message);
+  }
+
+  private String withAdvice(Exception failure) {
+    List<String> lines = new ArrayList<>(List.of(Failures.message(failure)));
+    CaBundle.adviceFor(failure).ifPresent(lines::add);
+    context.clusterChoice().keyAdviceFor(failure, context.variables()).ifPresent(lines::add);
+    return String.join("\n", lines);
+  }
+
+  private void reportBug(Exception failure) {
+    context.printError("Internal error. Please report it with this stack trace:");
+    onFailure.accept("Internal error. Standard error has its stack trace.");
+    failure.printStackTrace(context.err());
+  }
+
+  private void report(String message) {
+    context.printError(message);
+    onFailure.accept(message);
+  }
+}

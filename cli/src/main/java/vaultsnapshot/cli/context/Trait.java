@@ -1,0 +1,46 @@
+package vaultsnapshot.cli.context;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * How a command differs from the safe default. A command without any may change a cluster, uses
+ * AWS, and must be told its stack.
+ */
+public enum Trait {
+  /** Runs even if VAULT_ADDR and BAO_ADDR differ. Other commands refuse to guess the cluster. */
+  CHANGES_NO_CLUSTER,
+
+  /** Changes no cluster, but connects to one or resolves paths in its namespace. */
+  READS_VAULT_VARIABLES,
+
+  /** Has no {@code --profile}, {@code --region} or {@code --cluster}, nor do its subcommands. */
+  WITHOUT_AWS,
+
+  /** Has no {@code --cluster}, which selects an existing CloudFormation stack. */
+  PRECEDES_STACK,
+
+  /** Has {@code --history}, because it only reads snapshots from their storage. */
+  READS_HISTORY,
+
+  /**
+   * May search the AWS Region for its stack, if neither an option nor samconfig.toml names it. Only
+   * top-level commands that write nothing may guess.
+   */
+  MAY_GUESS_STACK,
+
+  /** Stores a backup in the bucket, if one is configured. */
+  STORES_BACKUP;
+
+  /** Returns whether a command's class or method has this trait in its {@link Traits}. */
+  public boolean isDeclaredBy(CommandSpec command) {
+    Traits declared =
+        switch (command.userObject()) {
+          case null -> null;
+          case Method method -> method.getAnnotation(Traits.class);
+          case Object instance -> instance.getClass().getAnnotation(Traits.class);
+        };
+    return declared != null && List.of(declared.value()).contains(this);
+  }
+}
