@@ -1,0 +1,119 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.selection.SnapshotDownloads;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Compares consecutive snapshots of a history, for {@code diff --since}. */
+record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComparer comparer) {
+
+  /**
+   * The snapshots of a period.
+   *
+   * @param unreadable those that can't be downloaded, such as archived ones
+   */
+  record Series(List<Entry> newestFirst, List<Entry> unreadable) {}
+
+  /**
+   * The changes in a series.
+   *
+   * @param intervals one for each pair of neighbors, oldest first
+   * @param skipped the unreadable snapshots, and then the damaged ones
+   */
+  record Result(List<Interval> intervals, List<Entry> skipped, boolean foundDamage) {
+    boolean hasNoChanges() {
+      return intervals.stream().allMatch(interval -> interval.diff().items().isEmpty());
+    }
+  }
+
+  /** Lists the snapshots taken since {@code start}, plus the preceding one as the baseline. */
+  Series listSince(Instant start) throws IOException, InterruptedException {
+    if (history.get(0).isEmpty()) {
+      throw new ExplainedException(history.noSnapshotMessage(context));
+    }
+    history.requireOneCluster(0);
+    List<Entry> readable = new ArrayList<>();
+    List<Entry> unreadable = new ArrayList<>();
+    for (int position = 0; history.get(position).isPresent(); position++) {
+      Entry entry = history.get(position).orElseThrow();
+      // Skip pre-restore backups, as every selection of snapshots by time does.
+      if (entry.isPreRestoreBackup()) {
+        continue;
+      }
+      Optional<String> reason = history.whyNotReadable(entry);
+      if (reason.isPresent()) {
+        unreadable.add(entry);
+        context.inform(
+            "Skipped %s, so changes may be missing. %s".formatted(entry.name(), reason.get()));
+      } else {
+        readable.add(entry);
+      }
+      boolean isBaseline = entry.time().isBefore(start) && !history.isIgnorable(entry);
+      if (isBaseline) {
+        break;
+      }
+    }
+    if (readable.size() < 2) {
+      throw new ExplainedException(
+          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s%s"
+              .formatted(
+                  start,
+                  CommandRenderer.of(context).inline("diff", "newest"),
+                  history.describeIgnoredSnapshots(context).map("\n"::concat).orElse("")));
+    }
+    return new Series(readable, unreadable);
+  }
+
+  /** Compares each snapshot with the next newer one that isn't damaged. */
+  Result compare(Series series) throws IOException, InterruptedException {
+    List<Entry> entries = series.newestFirst();
+    context.inform(TextKind.PROGRESS, DiffTexts.downloadMessage(entries));
+    List<Interval> intervals = new ArrayList<>();
+    List<Entry> damaged = new ArrayList<>();
+    // At most two snapshots are open, the newer one first, because each takes disk space.
+    Deque<SnapshotWithFile> open = new ArrayDeque<>();
+    try (SnapshotDownloads downloads = new SnapshotDownloads(context, history, entries)) {
+      for (int i = 0; i < entries.size(); i++) {
+        Entry entry = entries.get(i);
+        context.showStep("Reading snapshot %d of %d.".formatted(i + 1, entries.size()));
+        try {
+          TemporarySnapshot file = downloads.fetch(entry);
+          open.addLast(
+              open.isEmpty()
+                  ? comparer.openNewest(file)
+                  : comparer.openPreceding(file, open.getFirst().snapshot()));
+        } catch (DamagedArchiveException damage) {
+          context.inform("Skipped %s. %s".formatted(entry.name(), damage.getMessage()));
+          damaged.add(entry);
+        }
+        if (open.size() == 2) {
+          try (SnapshotWithFile newer = open.removeFirst()) {
+            intervals.addFirst(comparer.compareNeighbors(open.getFirst(), newer));
+          }
+        }
+      }
+    } finally {
+      for (SnapshotWithFile snapshot : open) {
+        snapshot.close();
+      }
+    }
+    List<Entry> skipped = Stream.concat(series.unreadable().stream(), damaged.stream()).toList();
+    return new Result(intervals, skipped, !damaged.isEmpty());
+  }
+}

@@ -1,0 +1,171 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.KeyChoice;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
+import vaultsnapshot.recovery.undo.SecretFields;
+
+/**
+ * Opens and compares two states of a cluster for {@code diff}. The newer one is always opened
+ * first, because its keyring also decrypts the older one, which saves a prompt for keys.
+ *
+ * @param listsFields whether to find the changed fields of secrets, as for {@code --patch}
+ */
+record SnapshotComparer(
+    CommandContext context, SnapshotGate gate, PathFilter filter, boolean listsFields) {
+
+  /** A decrypted state, and where it came from. */
+  private record State(String location, OpenSnapshot data) {}
+
+  /** Compares the snapshots that two arguments select. FROM may be the newer one. */
+  Interval compareSnapshots(String fromArgument, String toArgument)
+      throws IOException, InterruptedException {
+    // Resolve both arguments first, so that a wrong one fails before any download.
+    try (SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
+        SelectedSnapshot to = SnapshotSelector.select(context, toArgument)) {
+      context.inform("From: " + from.location());
+      context.inform("To:   " + to.location());
+      try (TemporarySnapshot.Pair files = TemporarySnapshot.unpackBoth(context, from, to)) {
+        TemporarySnapshot fromFile = files.first().postponeRaftIndexCheckIfExternal();
+        TemporarySnapshot toFile = files.second().postponeRaftIndexCheckIfExternal();
+
+        boolean isBackwards =
+            fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
+        if (isBackwards) {
+          try (CheckedSnapshot start = gate.open(fromFile, KeyChoice.SNAPSHOT_KEYS);
+              CheckedSnapshot end = openOlder(toFile, start.decrypted())) {
+            return compareReadable(from, start, to, end);
+          }
+        }
+        try (CheckedSnapshot end = gate.open(toFile, KeyChoice.SNAPSHOT_KEYS);
+            CheckedSnapshot start = openOlder(fromFile, end.decrypted())) {
+          return compareReadable(from, start, to, end).withGap(SnapshotGap.of(toArgument, to));
+        }
+      }
+    }
+  }
+
+  /** Compares two snapshots without their damaged records, of which it warns. */
+  private Interval compareReadable(
+      SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
+      throws IOException, InterruptedException {
+    OpenSnapshot before = DamageWarning.warnAndHide(context, from.location(), start).decrypted();
+    OpenSnapshot after =
+        DamageWarning.warnAndHideInSeries(context, to.location(), end, before).decrypted();
+    return compare(new State(from.location(), before), new State(to.location(), after));
+  }
+
+  /** Compares the snapshot that an argument selects with a fresh one of the running cluster. */
+  Interval compareWithCluster(String fromArgument) throws IOException, InterruptedException {
+    CatalogConnection.refuseVaultPath(context, fromArgument);
+    try (VaultClient vault = ClusterLogin.connectWithRetries(context);
+        SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
+        StagedFile clusterFile = StagedFile.createIn(context.temporaryDirectory())) {
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
+      new PermissionCheck(cluster, RequiredCapabilities.DIFF)
+          .requireIfKnown("read", PermissionCheck.SNAPSHOT);
+      String address = cluster.node().address().toString();
+      context.inform("From: " + from.location());
+      context.inform("To:   the running cluster at " + address);
+
+      try (OpenSnapshot current =
+              LiveSnapshots.openForReading(context, cluster, clusterFile, gate);
+          TemporarySnapshot fromFile = TemporarySnapshot.unpack(context, from);
+          CheckedSnapshot start = openOlder(fromFile.postponeRaftIndexCheckIfExternal(), current)) {
+        OpenSnapshot before =
+            DamageWarning.warnAndHide(context, from.location(), start).decrypted();
+        OpenSnapshot after = DamageWarning.warnAndHideInCluster(context, current, before);
+        return compare(new State(from.location(), before), new State(address, after));
+      }
+    }
+  }
+
+  /** Opens the newest snapshot of a series. The result owns the file. */
+  SnapshotWithFile openNewest(TemporarySnapshot file) throws IOException, InterruptedException {
+    return SnapshotWithFile.of(
+        file,
+        sealed ->
+            DamageWarning.warnAndHide(
+                context, file.location(), gate.open(sealed, KeyChoice.SNAPSHOT_KEYS)));
+  }
+
+  /** Opens the snapshot that precedes another in a series. The result owns the file. */
+  SnapshotWithFile openPreceding(TemporarySnapshot file, OpenSnapshot newer)
+      throws IOException, InterruptedException {
+    return SnapshotWithFile.of(
+        file,
+        sealed ->
+            DamageWarning.warnAndHideInSeries(
+                context, file.location(), openOlder(sealed, newer), newer));
+  }
+
+  /** Compares two neighbors in a series. The user's namespace may be newer than both. */
+  Interval compareNeighbors(SnapshotWithFile start, SnapshotWithFile end)
+      throws IOException, InterruptedException {
+    SnapshotDiff diff = filter.diff(start.snapshot(), end.snapshot());
+    return new Interval(
+        start.file().location(),
+        end.file().location(),
+        start.takenAt(),
+        end.takenAt(),
+        diff,
+        secretFields(start.snapshot(), end.snapshot(), diff),
+        Optional.empty());
+  }
+
+  private CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newer)
+      throws IOException, InterruptedException {
+    return gate.open(file, new KeyChoice.NewerKeyringOrSnapshotKeys(newer));
+  }
+
+  private Interval compare(State start, State end) throws IOException, InterruptedException {
+    filter.requireNamespace(start.data(), end.data());
+    SnapshotDiff diff = filter.diff(start.data(), end.data());
+    return new Interval(
+        start.location(),
+        end.location(),
+        diff.from(),
+        diff.to(),
+        diff,
+        secretFields(start.data(), end.data(), diff),
+        Optional.empty());
+  }
+
+  private Map<String, List<FieldDiff>> secretFields(
+      OpenSnapshot before, OpenSnapshot after, SnapshotDiff diff)
+      throws IOException, InterruptedException {
+    try {
+      return listsFields ? SecretFields.changedBetween(before, after, diff) : Map.of();
+    } catch (DamagedArchiveException damaged) {
+      // Only warn. The list of changes is computed without the secrets' values, so it is still
+      // correct.
+      context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());
+      return Map.of();
+    }
+  }
+}
