@@ -1,0 +1,91 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.Note;
+
+/**
+ * What a {@link SnapshotSearch} has learned.
+ *
+ * @param verdicts one for each snapshot that it tried, newest first. Only the last can be a find
+ */
+record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
+  sealed interface Verdict {}
+
+  /** The snapshot meets the search's goal. It is still open, and the caller closes its plan. */
+  record Found(SnapshotPlan plan) implements Verdict {}
+
+  /**
+   * The snapshot was compared, and doesn't meet the goal.
+   *
+   * @param kvUpgradeAdvice the text for each mount that is KV v1 in it, and has been upgraded since
+   */
+  record Rejected(Entry entry, Map<Note, String> kvUpgradeAdvice) implements Verdict {}
+
+  /** The snapshot was skipped for its keys or cluster ID. */
+  record OfOtherCluster(Entry entry) implements Verdict {}
+
+  record Unreadable() implements Verdict {}
+
+  Optional<SnapshotPlan> found() {
+    return all(Found.class).stream().map(Found::plan).findFirst();
+  }
+
+  /** Returns a phrase such as "3 of 5 older snapshots". Skipped ones don't count as compared. */
+  String describeComparedCount() throws IOException, InterruptedException {
+    int count = candidates.newestFirst().size();
+    int compared = countCompared();
+    return (compared == count ? "" : compared + " of ") + Amounts.count(count, "older snapshot");
+  }
+
+  boolean hasSkippedAll() throws IOException, InterruptedException {
+    return countCompared() == 0 && !candidates.newestFirst().isEmpty();
+  }
+
+  private int countCompared() {
+    return all(Found.class).size() + all(Rejected.class).size();
+  }
+
+  /**
+   * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
+   * candidate meets it, that is the snapshot just before the candidates in the history.
+   */
+  Instant oldestRejected() throws IOException, InterruptedException {
+    List<Rejected> rejected = all(Rejected.class);
+    if (rejected.isEmpty()) {
+      return candidates.history().get(candidates.start() - 1).orElseThrow().time();
+    }
+    return rejected.getLast().entry().time();
+  }
+
+  /**
+   * Returns advice about the mounts that are KV v1 in a rejected snapshot, unless the user has seen
+   * it. An upgrade changes no secret, so the search doesn't stop for it.
+   */
+  List<String> unseenKvUpgradeAdvice(SnapshotPlan seen) {
+    Map<Note, String> advice = new LinkedHashMap<>();
+    for (Rejected rejected : all(Rejected.class)) {
+      rejected.kvUpgradeAdvice().forEach(advice::putIfAbsent);
+    }
+    seen.kvUpgrades().forEach(advice::remove);
+    return List.copyOf(advice.values());
+  }
+
+  /** Returns the location of the newest snapshot that was skipped for its keys or cluster ID. */
+  Optional<String> newestOfOtherCluster() {
+    return all(OfOtherCluster.class).stream()
+        .map(skipped -> skipped.entry().location())
+        .findFirst();
+  }
+
+  private <T extends Verdict> List<T> all(Class<T> kind) {
+    return verdicts.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+}

@@ -1,0 +1,108 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.cli.approval.Choice;
+import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.Interaction.Question;
+import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+
+/**
+ * The older snapshots to which one {@code recover} may move on. The history is opened on first use,
+ * because most runs never need it.
+ *
+ * <p>{@link SearchPolicy} knows snapshots only by number: 1 is the newest in the history.
+ */
+final class SearchableHistory implements AutoCloseable {
+  /** The number that tells {@link SearchPolicy} that no snapshot is left. */
+  static final int NO_SNAPSHOT = 0;
+
+  private final CommandContext context;
+  private final Interaction mode;
+  private final String argument;
+  private Optional<SnapshotHistory> opened = Optional.empty();
+
+  /**
+   * Prepares the history, without reading it.
+   *
+   * @param argument the command-line value that selects the first snapshot, such as "newest", a
+   *     time or a file
+   */
+  SearchableHistory(CommandContext context, Interaction mode, String argument) {
+    this.context = context;
+    this.mode = mode;
+    this.argument = argument;
+  }
+
+  String argument() {
+    return argument;
+  }
+
+  /** Returns whether the first snapshot was selected by a time or as "newest", and not by name. */
+  boolean isSelectedByTime() {
+    return SnapshotSelector.isByTime(argument);
+  }
+
+  boolean maySearch() {
+    return !mode.needsSinglePlan() && isSelectedByTime();
+  }
+
+  SnapshotHistory open() throws IOException, InterruptedException {
+    if (opened.isEmpty()) {
+      opened = Optional.of(SnapshotHistory.open(context));
+    }
+    return opened.get();
+  }
+
+  /** Lists the snapshots before a location, if this run may search and there are any. */
+  Optional<OlderSnapshots> listBefore(String location) throws IOException, InterruptedException {
+    return maySearch() ? OlderSnapshots.before(context, open(), location) : Optional.empty();
+  }
+
+  /** Lists the snapshots before a plan's, unless a search has already exhausted them. */
+  Optional<OlderSnapshots> listBefore(PlanInReview current)
+      throws IOException, InterruptedException {
+    return current.isOldest() ? Optional.empty() : listBefore(current.plan().location());
+  }
+
+  /** Returns the number of the first snapshot that is left to search after a plan's. */
+  int readNumberBefore(PlanInReview current) throws IOException, InterruptedException {
+    return listBefore(current).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
+  }
+
+  static int numberOf(OlderSnapshots snapshots) {
+    return snapshots.start() + 1;
+  }
+
+  /** Returns the snapshot with a number, and all older ones. */
+  OlderSnapshots startingAt(int number) throws IOException, InterruptedException {
+    return new OlderSnapshots(context, open(), number - 1);
+  }
+
+  /** Returns the menu choice {@code [o]lder} for a prompt that precedes the first plan. */
+  Optional<Choice> olderChoice(String location) throws IOException, InterruptedException {
+    return offersOlder()
+        ? new OlderOption(context, open(), listBefore(location)).choice()
+        : Optional.empty();
+  }
+
+  /** Returns the menu choice {@code [o]lder} for a plan's prompt. */
+  Optional<Choice> olderChoice(PlanInReview current) throws IOException, InterruptedException {
+    return offersOlder()
+        ? new OlderOption(context, open(), listBefore(current)).choice()
+        : Optional.empty();
+  }
+
+  private boolean offersOlder() {
+    return mode.allows(Question.SEARCH_OTHER) && maySearch();
+  }
+
+  @Override
+  public void close() {
+    opened.ifPresent(SnapshotHistory::close);
+  }
+}
