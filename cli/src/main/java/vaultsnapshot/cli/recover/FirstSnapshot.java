@@ -31,7 +31,6 @@ record FirstSnapshot(
 
   /** Runs the whole recovery, and returns whether everything was recovered. */
   boolean recover(RecoveryRequest typed) throws IOException, InterruptedException {
-    new LeftoverWordCheck(words, typed, recovery).refusePlainLeftovers();
     OutsideExclusions exclusions = OutsideExclusions.checkAgainstCluster(typed, mode());
 
     try (TemporarySnapshot file = download()) {

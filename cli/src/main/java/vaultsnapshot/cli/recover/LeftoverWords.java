@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import vaultsnapshot.cli.advice.TypedLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.SecretPath;
@@ -81,15 +82,30 @@ record LeftoverWords(TypedLine line, CommandContext context) {
   boolean isPlainlyLeftover(int index) {
     String word = line.word(index);
     boolean hasClockTime = word.contains(":") && (isTime(word) || SplitTimes.isZone(word));
-    return hasClockTime || word.startsWith("s3://") || isValueOfFlag(index);
+    return hasClockTime
+        || continuesSnapshotTime(index)
+        || isSnapshotLocation(word)
+        || isValueOfFlag(index);
+  }
+
+  private boolean continuesSnapshotTime(int index) {
+    return line.belongsTo(index - 1, SNAPSHOT) && SplitTimes.isSecondHalf(line, index);
+  }
+
+  /**
+   * A relative name such as backups/vault.snap doesn't count: a secret can be named like a file.
+   */
+  private static boolean isSnapshotLocation(String word) {
+    return word.startsWith("s3://")
+        || (word.matches("(?s)[^/]*|\\.{0,2}/.*") && isGzippedFile(word));
   }
 
   /** Returns whether a word is a mistake unless a snapshot or the cluster has such a path. */
   boolean isDoubtful(int index) {
     String word = line.word(index);
     return !pathAt(index).path().contains("/")
-        // A no-break space, as in text from a web page, doesn't separate words in the shell.
-        || word.matches("(?s)\\p{Z}.*|.*\\p{Z}--\\w.*")
+        // Text from a web page has typographic dashes, and no-break spaces that don't split words.
+        || word.matches("(?s)[\\p{Z}\\p{Pd}\\u2212].*|.*\\p{Z}--\\w.*")
         || SplitTimes.isZone(word)
         || namesSnapshot(word);
   }
@@ -110,11 +126,15 @@ record LeftoverWords(TypedLine line, CommandContext context) {
   private static boolean namesSnapshot(String word) {
     return word.matches("(?s)s3://.*|.*\\.snap(shot)?(\\.gz)?|newest|latest")
         || SnapshotName.clusterOf(word + ".snap").isPresent()
-        || SnapshotFile.find(word).filter(LeftoverWords::isGzipped).isPresent();
+        || isGzippedFile(word);
   }
 
-  private static boolean isGzipped(Path file) {
-    try (InputStream content = Files.newInputStream(file)) {
+  private static boolean isGzippedFile(String word) {
+    Optional<Path> file = SnapshotFile.find(word);
+    if (file.isEmpty()) {
+      return false;
+    }
+    try (InputStream content = Files.newInputStream(file.get())) {
       return Arrays.equals(content.readNBytes(GZIP_MAGIC.length), GZIP_MAGIC);
     } catch (IOException unreadable) {
       return false;
@@ -125,8 +145,7 @@ record LeftoverWords(TypedLine line, CommandContext context) {
   InvalidInputException refusalOfSplitPath(int index, String whole) {
     return line.replace(index - 1, index, whole)
         .suggestAfter(
-            "%s is a separate PATH, because a space precedes it.".formatted(line.quote(index)),
-            context);
+            "The space before %s splits a path into two.".formatted(line.quote(index)), context);
   }
 
   /** Returns the refusal of a word that is no path, with the best guess at what it is. */
@@ -138,7 +157,7 @@ record LeftoverWords(TypedLine line, CommandContext context) {
       return line.replace(index - 1, index, flag + "=" + word.toLowerCase(Locale.ROOT))
           .suggestAfter(misread + ", because %s takes no separate value.".formatted(flag), context);
     }
-    if (SplitTimes.isSecondHalf(line, index) && line.belongsTo(index - 1, SNAPSHOT)) {
+    if (continuesSnapshotTime(index)) {
       return new InvalidInputException(SplitTimes.find(line, context).orElseThrow());
     }
     boolean lacksSnapshotOption = line.without(SNAPSHOT).equals(line);
@@ -162,7 +181,7 @@ record LeftoverWords(TypedLine line, CommandContext context) {
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
         misread
-            + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
+            + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash. If it is a snapshot's label, put --snapshot before it."
             + line.remove(index).asDryRun().suggest("To see the plan without it, run:", context));
   }
 

@@ -34,18 +34,31 @@ public record EndTime(TypedLine line, CommandContext context) {
     int toIndex = line.positionals().get(1);
     String from = line.word(line.positionals().getFirst());
     String to = line.word(toIndex);
-    if (isDated(from) && TimeConverter.isBareTime(to) && SnapshotFile.find(to).isEmpty()) {
-      requireClearDay(from, toIndex);
+    Optional<Instant> bareTime = parseBareTime(to);
+    if (bareTime.isPresent() && isDated(from)) {
+      requireClearDay(from, toIndex, bareTime.get());
     }
     try {
       return Optional.of(new RelativeTime(context.clock()).convert(to));
     } catch (TypeConversionException invalid) {
+      // A valid bare time only fails if it is in the future.
+      String advice =
+          bareTime.isEmpty()
+              ? ""
+              : asking(line.remove(toIndex))
+                  .suggest("To include all changes until now, omit TO:", context);
       throw new InvalidInputException(
-          "Invalid value for TO: "
-              + Failures.message(invalid)
-              + line.remove(toIndex)
-                  .suggest("To include all changes until now, omit TO:", context));
+          "Invalid value for TO: " + Failures.message(invalid) + advice);
     }
+  }
+
+  /** Returns today's instant for a valid time without a date, unless a file has that name. */
+  private Optional<Instant> parseBareTime(String argument) {
+    if (!TimeConverter.isBareTime(argument) || SnapshotFile.find(argument).isPresent()) {
+      return Optional.empty();
+    }
+    String today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC).toString();
+    return TimeConverter.parseDateTime(TimeConverter.onDay(today, argument));
   }
 
   private static boolean isDated(String argument) {
@@ -53,35 +66,38 @@ public record EndTime(TypedLine line, CommandContext context) {
         && SnapshotFile.find(argument).isEmpty();
   }
 
-  private void requireClearDay(String from, int toIndex) throws InvalidInputException {
+  private void requireClearDay(String from, int toIndex, Instant end) throws InvalidInputException {
     String to = line.word(toIndex);
-    String today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC).toString();
-    Optional<Instant> end = TimeConverter.parseDateTime(TimeConverter.onDay(today, to));
-    if (end.isEmpty()) {
-      return; // The conversion refuses a time such as 25:00.
-    }
     String problem =
         "%s is read as TO, and without a date it means today in UTC".formatted(line.quote(toIndex));
     if (TimeConverter.isDate(from)) {
       int fromIndex = line.positionals().getFirst();
-      throw line.replace(fromIndex, fromIndex, TimeConverter.onDay(from, to))
-          .remove(toIndex)
+      TypedLine meant =
+          line.replace(fromIndex, fromIndex, TimeConverter.onDay(from, to)).remove(toIndex);
+      throw asking(meant)
           .suggestAfter(
               problem + ". If it is FROM's time, type both as one word. Otherwise, add TO's date.",
               context);
     }
+
     OffsetDateTime start = TimeConverter.withTypedOffset(from);
     boolean isUtc = start.getOffset().equals(ZoneOffset.UTC);
-    if (isUtc && !end.get().isAfter(start.toInstant().plus(OVERNIGHT))) {
+    if (isUtc && !end.isAfter(start.toInstant().plus(OVERNIGHT))) {
       return;
     }
     String reason =
         isUtc ? ", which is over 24 hours after FROM." : ", but FROM has another offset.";
-    LocalTime time = LocalTime.ofInstant(end.get(), ZoneOffset.UTC);
     // A time that names UTC itself doesn't take FROM's offset.
-    OffsetDateTime base = to.matches(".*\\d") ? start : start.withOffsetSameInstant(ZoneOffset.UTC);
-    throw line.replace(toIndex, toIndex, firstAfter(base, time).toString())
+    boolean namesUtc = to.endsWith("Z") || to.endsWith("UTC");
+    OffsetDateTime base = namesUtc ? start.withOffsetSameInstant(ZoneOffset.UTC) : start;
+    OffsetDateTime meantEnd = firstAfter(base, LocalTime.ofInstant(end, ZoneOffset.UTC));
+    throw asking(line.replace(toIndex, toIndex, meantEnd.toString()))
         .suggestAfter(problem + reason + " Add its date.", context);
+  }
+
+  /** Returns a line that asks before it writes, because a guessed period may be too long. */
+  private static TypedLine asking(TypedLine guess) {
+    return guess.without("--confirm");
   }
 
   private static OffsetDateTime firstAfter(OffsetDateTime start, LocalTime time) {

@@ -28,7 +28,7 @@ public final class SplitTimes {
       return Optional.empty();
     }
     return Optional.of(
-        "%s is a separate argument, because a space precedes it. Type a time as one word.%s"
+        "The space before %s splits a time into two arguments. Type it as one word.%s"
             .formatted(line.quote(half.getAsInt()), join(line).suggestAsMeant(context)));
   }
 

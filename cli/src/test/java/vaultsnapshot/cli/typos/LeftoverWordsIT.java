@@ -85,6 +85,8 @@ final class LeftoverWordsIT {
           secret/app/ --overwrite please                              | --overwrite --dry-run
           secret/app/ --overwrite --exclude secret/app/a secret/app/b | --exclude secret/app/b
           secret/app/a secret/old db --overwrite --snapshot FILE      | secret/app/a 'secret/old db'
+          secret/app/db –secret/app/a --overwrite                     | –secret/app/a
+          secret/app/db before-upgrade --overwrite                    | put --snapshot before it
           auth/approle/ role/web --snapshot FILE                      | auth/approle/role/web
           secret/app/ --overwrite --snapshot 2026-11-23T01:30 PM      | with 24 hours
           """)
@@ -96,9 +98,16 @@ final class LeftoverWordsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--snapshot 2026-11-22 13:30", "2026-11-22T13:30Z", "--overwrite false"})
+  @ValueSource(
+      strings = {
+        "--snapshot 2026-11-22 13:30",
+        "2026-11-22T13:30Z",
+        "--overwrite false",
+        "--snapshot 0:00 UTC",
+        "FILE"
+      })
   void plainMistakeIsRefusedWithoutKeys(String mistake) {
-    String[] words = ("recover secret/app/db " + mistake).split(" ");
+    String[] words = words("recover secret/app/db " + mistake).toArray(String[]::new);
 
     assertThat(cluster.runnerWith(Map.of()).run(words).assertExitCode(2).err())
         .contains("You probably meant");
@@ -126,6 +135,11 @@ final class LeftoverWordsIT {
     recover("--overwrite --snapshot FILE secret/app/ " + missing).assertExitCode(3);
 
     assertThat(cluster.vault.getSecret("app/db")).isEqualTo("right");
+  }
+
+  @Test
+  void refusedPathIsNotTakenForTheStartOfTheNext() {
+    recover("--dry-run --snapshot FILE cubbyhole/x gone/key").assertExitCode(3);
   }
 
   @Test

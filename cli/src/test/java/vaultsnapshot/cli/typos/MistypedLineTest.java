@@ -58,6 +58,8 @@ final class MistypedLineTest {
           undo 2027-01-04T09:30+0100 09:45Z        | 09:45Z     | undo 2027-01-04T09:30+0100 2027-01-04T09:45Z
           diff 2027-01-02 09:30                    | 09:30      | diff 2027-01-02T09:30
           diff 2027-01-02T09:30Z 09:45             | 09:45      | diff 2027-01-02T09:30Z 2027-01-02T09:45Z
+          undo 00:01 23:59 --confirm h             | 23:59      | undo 00:01
+          undo 2027-01-02 09:30 --confirm=h        | 09:30      | undo 2027-01-02T09:30
           undo 00:01 23:59                         | 23:59      | undo 00:01
           undo 2027-01-02 09:30 2027-01-02 09:45   | 09:30      | undo 2027-01-02T09:30 2027-01-02T09:45
           restore 2027-01-02 09:30:00 UTC          | 09:30:00   | restore 2027-01-02T09:30:00Z
@@ -111,6 +113,11 @@ final class MistypedLineTest {
   @Test
   void futureTimeIsShown() {
     assertThat(run("undo 23:59").assertExitCode(2).err()).contains("23:59 is in the future");
+  }
+
+  @Test
+  void invalidEndTimeIsNotOmittedFromASuggestion() {
+    assertThat(run("undo 2027-01-02T09:30Z 09:65").assertExitCode(2).err()).doesNotContain("omit");
   }
 
   @Test
