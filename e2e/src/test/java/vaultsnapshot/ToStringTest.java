@@ -40,6 +40,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
+import picocli.CommandLine.Model.CommandSpec;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Task;
@@ -75,6 +76,7 @@ final class ToStringTest {
           Map.entry(Instant.class, Instant.EPOCH),
           Map.entry(InstantSource.class, InstantSource.system()),
           Map.entry(ByteBuffer.class, ByteBuffer.allocate(0)),
+          Map.entry(CommandSpec.class, CommandSpec.create()),
           Map.entry(ModuleDescriptor.Version.class, ModuleDescriptor.Version.parse("2.0.1")),
           Map.entry(X509Certificate.class, CLIENT.certificate()),
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
