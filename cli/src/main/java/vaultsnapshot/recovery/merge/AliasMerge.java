@@ -21,6 +21,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * its owner, an entity or group, to an auth method. Two owners must never have an alias with the
  * same name and auth method: the server would merge the two at startup, and either one could lose
  * its ID.
+ *
+ * <p>The merge first decides which aliases to revert or remove, and only then changes the draft.
+ * Without {@link IdentityMergeOptions#overwrites}, as in a plain {@code recover}, it only brings
+ * back deleted aliases.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -28,24 +32,20 @@ final class AliasMerge {
   private final ThreeStates states;
   private final Set<String> recoveredMountUuids;
 
-  /**
-   * The aliases before the incident, by alias ID. The next two fields hold those after the incident
-   * and now.
-   */
-  private final Map<String, OwnedAlias> from;
-
-  private final Map<String, OwnedAlias> to;
-  private final Map<String, OwnedAlias> now;
+  private final Map<String, OwnedAlias> beforeById;
+  private final Map<String, OwnedAlias> afterById;
+  private final Map<String, OwnedAlias> nowById;
 
   /**
    * The auth methods by accessor. Each is taken from the first state that has it: before the
    * incident, after it, or now.
    */
-  private final Map<String, MountState> methods = new HashMap<>();
+  private final Map<String, MountState> methodsByAccessor = new HashMap<>();
 
   /** The IDs of the aliases that the incident added and that the merge removes. */
-  private final Set<String> removed = new HashSet<>();
+  private final Set<String> idsToRemove = new HashSet<>();
 
+  /** The aliases that the merge writes back, as they were before the incident, by ID. */
   private final Map<String, OwnedAlias> aliasesToRevert = new LinkedHashMap<>();
 
   private record OwnedAlias(Identity owner, Alias alias) {
@@ -73,6 +73,17 @@ final class AliasMerge {
     }
   }
 
+  /** The current aliases that the merge leaves where they are. */
+  private record StayingAliases(Map<String, OwnedAlias> byLogin, Map<String, OwnedAlias> bySlot) {
+    /** Returns those that can't exist beside this alias, because they have its login or slot. */
+    List<OwnedAlias> rivalsOf(OwnedAlias alias) {
+      return Stream.of(byLogin.get(alias.loginKey()), bySlot.get(alias.slot()))
+          .filter(Objects::nonNull)
+          .distinct()
+          .toList();
+    }
+  }
+
   /**
    * Creates the merge of one namespace's aliases.
    *
@@ -87,23 +98,34 @@ final class AliasMerge {
     this.selection = selection;
     this.states = states;
     this.recoveredMountUuids = recoveredMountUuids;
-    this.from = aliasesIn(draft.before);
-    this.to = aliasesIn(draft.after);
-    this.now = aliasesIn(draft.now);
+    this.beforeById = aliasesIn(draft.before);
+    this.afterById = aliasesIn(draft.after);
+    this.nowById = aliasesIn(draft.now);
     for (ClusterState state : List.of(states.before, states.after, states.now)) {
       state
           .mountsNotBeingDisabled()
-          .forEach(method -> methods.putIfAbsent(method.mount().accessor(), method));
+          .forEach(method -> methodsByAccessor.putIfAbsent(method.mount().accessor(), method));
     }
   }
 
   void run() {
-    to.values().stream()
-        .filter(added -> draft.options.overwrites() && !from.containsKey(added.id()))
-        .forEach(this::revertAddition);
-    from.values().stream().filter(old -> !old.isSame(to.get(old.id()))).forEach(this::revertChange);
+    for (OwnedAlias after : afterById.values()) {
+      if (draft.options.overwrites() && !beforeById.containsKey(after.id())) {
+        revertAddition(after);
+      }
+    }
+    for (OwnedAlias old : beforeById.values()) {
+      if (!old.isSame(afterById.get(old.id()))) {
+        revertChange(old);
+      }
+    }
     dropBlocked();
-    apply();
+
+    displaceRivals();
+    detachFromCurrentOwners();
+    for (OwnedAlias old : aliasesToRevert.values()) {
+      draft.change(old.owner().id(), owner -> owner.withAlias(old.alias()));
+    }
   }
 
   /**
@@ -111,7 +133,7 @@ final class AliasMerge {
    * group, both are kept.
    */
   private void revertAddition(OwnedAlias added) {
-    OwnedAlias current = now.get(added.id());
+    OwnedAlias current = nowById.get(added.id());
     if (current == null
         || draft.before.get(added.owner().id()).isEmpty()
         || !wants(added)
@@ -119,9 +141,9 @@ final class AliasMerge {
       return;
     }
     if (isMethodExcluded(added)) {
-      leaveOut(added);
+      reportMethodLeftOut(added);
     } else if (added.isSame(current)) {
-      removed.add(added.id());
+      idsToRemove.add(added.id());
     } else {
       draft.reportUnreverted(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
     }
@@ -139,30 +161,53 @@ final class AliasMerge {
         .anyMatch(old -> !hasMethodAfterwards(new OwnedAlias(owner, old)));
   }
 
+  /** Decides on an alias that the incident deleted, edited, or moved to another owner. */
   private void revertChange(OwnedAlias old) {
-    OwnedAlias after = to.get(old.id());
-    OwnedAlias current = now.get(old.id());
-    String owner = old.owner().id();
-    if (old.isSame(current)
-        || !isChosen(old, after)
-        || ((current == null || !current.isSame(after)) && isRepairedByHand(old))) {
+    OwnedAlias after = afterById.get(old.id());
+    OwnedAlias current = nowById.get(old.id());
+    if (old.isSame(current) || !isChosen(old, after)) {
       return;
     }
+    boolean stillHasIncidentsEdit = after != null && after.isSame(current);
+    if (!stillHasIncidentsEdit && isRepairedByHand(old)) {
+      return;
+    }
+
+    String owner = old.owner().id();
     if (draft.get(owner).isEmpty()) {
-      if (after != null && after.isSame(current) && wants(after)) {
+      if (after != null && stillHasIncidentsEdit && wants(after)) {
         takeFromNewOwner(old, after);
       }
     } else if (isMethodExcluded(old) || !hasMethodAfterwards(old)) {
-      leaveOut(old);
-    } else if (after == null
-        ? (current != null || hasDeletedSuccessor(old))
-        : !after.isSame(current)) {
+      reportMethodLeftOut(old);
+    } else if (wasChangedAfterIncident(old)) {
       draft.reportUnreverted(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
-    } else if (current != null && !draft.options.overwrites()) {
+    } else if (current == null) {
+      aliasesToRevert.put(old.id(), old);
+    } else {
+      overwrite(old, current);
+    }
+  }
+
+  private boolean wasChangedAfterIncident(OwnedAlias old) {
+    OwnedAlias after = afterById.get(old.id());
+    OwnedAlias current = nowById.get(old.id());
+    if (after == null) {
+      return current != null || hasDeletedSuccessor(old);
+    }
+    return !after.isSame(current);
+  }
+
+  /** Reverts an alias that still exists, if the merge may change its current owner. */
+  private void overwrite(OwnedAlias old, OwnedAlias current) {
+    String currentOwner = current.owner().id();
+    if (!draft.options.overwrites()) {
       reportConflict(old, current);
-    } else if (current != null && selection.excludes(draft.refOf(current.owner().id()))) {
+    } else if (selection.excludes(draft.refOf(currentOwner))) {
       draft.reportUnreverted(
-          owner, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.currentPathOf(current.owner().id())));
+          old.owner().id(),
+          MergeSkipReason.LINK_LEFT_OUT,
+          List.of(draft.currentPathOf(currentOwner)));
     } else {
       aliasesToRevert.put(old.id(), old);
     }
@@ -182,7 +227,7 @@ final class AliasMerge {
           MergeSkipReason.LINK_LEFT_OUT,
           List.of(draft.refOf(owner).path().text()));
     } else {
-      removed.add(moved.id());
+      idsToRemove.add(moved.id());
     }
   }
 
@@ -195,8 +240,8 @@ final class AliasMerge {
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias ->
             alias.accessorAndName().equals(old.alias().accessorAndName())
-                && !from.containsKey(alias.id())
-                && !now.containsKey(alias.id()));
+                && !beforeById.containsKey(alias.id())
+                && !nowById.containsKey(alias.id()));
   }
 
   /**
@@ -205,28 +250,40 @@ final class AliasMerge {
    */
   private boolean isChosen(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwrites()) {
-      // An alias of a local auth method is an item of its own, so it can be recovered even if its
-      // entity was never deleted.
-      return wants(old)
-          && (draft.wasDeleted(old.owner().id())
-              ? draft.get(old.owner().id()).isPresent()
-              : old.alias().isLocal()
-                  && after == null
-                  && refsOf(old).skip(1).anyMatch(selection::wants));
+      return wants(old) && isRecoverableWithoutOverwriting(old);
     }
-    boolean isImplied =
-        methodOf(old)
-            .filter(method -> states.after.mount(method.uuid()).isEmpty())
-            .filter(method -> selection.wants(ItemRef.of(method.uuid(), method.path())))
-            .isPresent();
-    return (wants(old) || isImplied || (after != null && wants(after)))
-        && refsOf(old).noneMatch(selection::excludes);
+    boolean isSelected =
+        wants(old) || belongsToSelectedDeletedMethod(old) || (after != null && wants(after));
+    return isSelected && refsOf(old).noneMatch(selection::excludes);
   }
 
+  /**
+   * Returns whether an alias comes back with its deleted owner, or was selected on its own. Only an
+   * alias of a local auth method is an item of its own.
+   */
+  private boolean isRecoverableWithoutOverwriting(OwnedAlias old) {
+    String owner = old.owner().id();
+    if (draft.wasDeleted(owner)) {
+      return draft.get(owner).isPresent();
+    }
+    boolean wasDeleted = !afterById.containsKey(old.id());
+    return old.alias().isLocal() && wasDeleted && selection.wants(refOfLocalAlias(old));
+  }
+
+  /** Returns whether the user selected this alias's auth method, which the incident disabled. */
+  private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
+    return methodOf(old)
+        .filter(method -> states.after.mount(method.uuid()).isEmpty())
+        .filter(method -> selection.wants(ItemRef.of(method.uuid(), method.path())))
+        .isPresent();
+  }
+
+  /** Returns whether somebody has given the owner an equal alias since the incident. */
   private boolean isRepairedByHand(OwnedAlias old) {
     return draft.now.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
-        .anyMatch(alias -> !to.containsKey(alias.id()) && old.isSame(now.get(alias.id())));
+        .anyMatch(
+            alias -> !afterById.containsKey(alias.id()) && old.isSame(nowById.get(alias.id())));
   }
 
   /**
@@ -236,10 +293,10 @@ final class AliasMerge {
   private void dropBlocked() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
-      Map<String, OwnedAlias> staying = stayingByLoginAndSlot();
+      StayingAliases staying = findStaying();
       for (OwnedAlias old : List.copyOf(aliasesToRevert.values())) {
         Optional<OwnedAlias> blocker =
-            rivalsOf(old, staying).filter(rival -> !mayBeDisplaced(rival)).findFirst();
+            staying.rivalsOf(old).stream().filter(rival -> !mayBeDisplaced(rival)).findFirst();
         if (blocker.isPresent()) {
           aliasesToRevert.remove(old.id());
           reportConflict(old, blocker.get());
@@ -260,19 +317,26 @@ final class AliasMerge {
         List.of(draft.currentPathOf(blocker.owner().id()), methodPathOf(blocker)));
   }
 
-  private void apply() {
-    Map<String, OwnedAlias> staying = stayingByLoginAndSlot();
+  /**
+   * Removes the aliases that are in the way of reverted ones. {@link #dropBlocked} has left only
+   * rivals that may be displaced. An entity that a login created for the rival goes with it.
+   */
+  private void displaceRivals() {
+    StayingAliases staying = findStaying();
     for (OwnedAlias old : aliasesToRevert.values()) {
-      for (OwnedAlias rival : rivalsOf(old, staying).toList()) {
+      for (OwnedAlias rival : staying.rivalsOf(old)) {
         if (isUntouchedAutoCreatedEntity(rival.owner())) {
           draft.remove(rival.owner().id(), old.owner().id());
         } else {
-          removed.add(rival.id());
+          idsToRemove.add(rival.id());
         }
       }
     }
-    for (OwnedAlias current : now.values()) {
-      if (removed.contains(current.id()) || aliasesToRevert.containsKey(current.id())) {
+  }
+
+  private void detachFromCurrentOwners() {
+    for (OwnedAlias current : nowById.values()) {
+      if (isRemovedOrReverted(current)) {
         draft.change(current.owner().id(), owner -> owner.withoutAlias(current.id()));
       }
       OwnedAlias old = aliasesToRevert.get(current.id());
@@ -286,29 +350,22 @@ final class AliasMerge {
         }
       }
     }
-    aliasesToRevert
-        .values()
-        .forEach(old -> draft.change(old.owner().id(), owner -> owner.withAlias(old.alias())));
   }
 
-  private Map<String, OwnedAlias> stayingByLoginAndSlot() {
-    Map<String, OwnedAlias> staying = new HashMap<>();
-    for (OwnedAlias current : now.values()) {
-      if (!removed.contains(current.id())
-          && !aliasesToRevert.containsKey(current.id())
-          && !draft.isRemoved(current.owner().id())) {
-        staying.put(current.loginKey(), current);
-        staying.put(current.slot(), current);
+  private boolean isRemovedOrReverted(OwnedAlias current) {
+    return idsToRemove.contains(current.id()) || aliasesToRevert.containsKey(current.id());
+  }
+
+  private StayingAliases findStaying() {
+    Map<String, OwnedAlias> byLogin = new HashMap<>();
+    Map<String, OwnedAlias> bySlot = new HashMap<>();
+    for (OwnedAlias current : nowById.values()) {
+      if (!isRemovedOrReverted(current) && !draft.isRemoved(current.owner().id())) {
+        byLogin.put(current.loginKey(), current);
+        bySlot.put(current.slot(), current);
       }
     }
-    return staying;
-  }
-
-  private static Stream<OwnedAlias> rivalsOf(OwnedAlias old, Map<String, OwnedAlias> staying) {
-    return Stream.of(old.loginKey(), old.slot())
-        .map(staying::get)
-        .filter(Objects::nonNull)
-        .distinct();
+    return new StayingAliases(byLogin, bySlot);
   }
 
   /**
@@ -324,13 +381,17 @@ final class AliasMerge {
     if (isUntouchedAutoCreatedEntity(rival.owner())) {
       return true;
     }
-    boolean hasNewOwner = draft.before.get(owner).isEmpty();
-    return draft.options.overwrites()
-        && !from.containsKey(rival.id())
-        && rival.isSame(to.get(rival.id()))
-        && !(hasNewOwner
-            && (Identity.hasGeneratedName(rival.owner().name())
-                || IdentityMerge.isEditedLater(draft, owner)));
+    boolean isAsIncidentAddedIt =
+        !beforeById.containsKey(rival.id()) && rival.isSame(afterById.get(rival.id()));
+    if (!draft.options.overwrites() || !isAsIncidentAddedIt) {
+      return false;
+    }
+    if (draft.before.get(owner).isPresent()) {
+      return true;
+    }
+    // A new owner keeps its alias if a login created the owner, or if it was edited later.
+    return !Identity.hasGeneratedName(rival.owner().name())
+        && !IdentityMerge.isEditedLater(draft, owner);
   }
 
   private boolean isUntouchedAutoCreatedEntity(Identity entity) {
@@ -342,7 +403,7 @@ final class AliasMerge {
         && draft.now.groupsReferencing(entity).isEmpty();
   }
 
-  private void leaveOut(OwnedAlias owned) {
+  private void reportMethodLeftOut(OwnedAlias owned) {
     draft.reportUnreverted(
         owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
   }
@@ -365,7 +426,7 @@ final class AliasMerge {
   }
 
   private Optional<MountState> methodOf(OwnedAlias owned) {
-    return Optional.ofNullable(methods.get(owned.alias().accessor()));
+    return Optional.ofNullable(methodsByAccessor.get(owned.alias().accessor()));
   }
 
   private boolean wants(OwnedAlias owned) {
@@ -379,9 +440,11 @@ final class AliasMerge {
    */
   private Stream<ItemRef> refsOf(OwnedAlias owned) {
     ItemRef owner = draft.refOf(owned.owner().id());
-    return owned.alias().isLocal()
-        ? Stream.of(owner, ItemRef.of(owned.id(), draft.pathOf(owned.alias().path())))
-        : Stream.of(owner);
+    return owned.alias().isLocal() ? Stream.of(owner, refOfLocalAlias(owned)) : Stream.of(owner);
+  }
+
+  private ItemRef refOfLocalAlias(OwnedAlias owned) {
+    return ItemRef.of(owned.id(), draft.pathOf(owned.alias().path()));
   }
 
   private static Map<String, OwnedAlias> aliasesIn(IdentityStore store) {
