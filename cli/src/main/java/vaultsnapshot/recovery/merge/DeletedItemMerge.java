@@ -1,0 +1,112 @@
+package vaultsnapshot.recovery.merge;
+
+import static vaultsnapshot.recovery.merge.ItemMerge.isSameExceptCredentials;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+
+/**
+ * Merges a role, user, key or the like that the incident has deleted. If the incident also created
+ * another item in its place, that is its <i>successor</i>.
+ */
+final class DeletedItemMerge {
+  private final ThreeStates states;
+  private final UndoSelection selection;
+  private final CredentialRules credentials;
+  private final Successors successorsAfterIncident;
+  private final Successors successorsNow;
+
+  DeletedItemMerge(ThreeStates states, UndoSelection selection) {
+    this.states = states;
+    this.selection = selection;
+    this.credentials = new CredentialRules(states.mode, selection);
+    this.successorsAfterIncident = new Successors(states.before.items(), states.after.items());
+    this.successorsNow = new Successors(states.before.items(), states.now.items());
+  }
+
+  MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old) {
+    Optional<StoredItem> successor = successorsAfterIncident.inPlaceOf(old);
+    Optional<StoredItem> now = successorsNow.inPlaceOf(old);
+    if (now.isEmpty()) {
+      // If somebody has deleted the successor too, the item is no longer wanted.
+      return successor.isPresent()
+          ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
+          : writeWholeItem(item, mount, now, old);
+    }
+    if (old.isSameItemAs(now.get())) {
+      return mergeWithReappearedItem(item, mount, old, now.get());
+    }
+    if (successor.isPresent() && successor.get().isSameItemAs(now.get())) {
+      return mergeWithSuccessor(item, mount, old, successor.get(), now.get());
+    }
+    // The current item was created after the incident, so it is later work.
+    return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
+  }
+
+  /** Replaces the successor, unless that would lose later work, a revocation or credentials. */
+  private MergeResult mergeWithSuccessor(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem successor, StoredItem now) {
+    if (!isSameExceptCredentials(successor, now)) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.SUCCESSOR_EDITED);
+    }
+    if (CaRecords.haveSameMaterial(old, now) && CaRecords.isRevokedSince(old, now)) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
+    }
+    if (!credentials.replacesSuccessor(item, old, successor, now)) {
+      return keepSuccessor(item, old, now);
+    }
+    return writeWholeItem(item, mount, Optional.of(now), old);
+  }
+
+  /**
+   * Keeps a successor's settings too: the old ones could grant more to those who hold its
+   * credentials.
+   */
+  private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
+    List<String> settings =
+        new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
+    settings.removeAll(old.fieldRules().credentials());
+    return MergeResult.NOTHING
+        .withUnrevertedIfAny(
+            item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.apiNames(settings))
+        .withUnrevertedIfAny(
+            item,
+            credentials.reasonForKeeping(old),
+            old.parsedKey().type().holdsKeyMaterial()
+                ? List.of("key material")
+                : credentials.lostIn(old, now));
+  }
+
+  /**
+   * Merges an item that the incident deleted, and that exists again now. If Vault gives such items
+   * no ID, the settings decide: the same settings count as the original or a manual repair, and
+   * other settings as a new item, which is a conflict.
+   */
+  private MergeResult mergeWithReappearedItem(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
+    if (old.parsedKey().type().canDetectRecreation()) {
+      return MergeResult.NOTHING;
+    }
+    if (!isSameExceptCredentials(old, now)) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
+    }
+    List<String> lost = credentials.lostIn(old, now);
+    boolean mayRevertCredentials =
+        selection.wantsOldCredentials(item)
+            && states.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
+    if (mayRevertCredentials && !lost.isEmpty()) {
+      return writeWholeItem(item, mount, Optional.of(now), old);
+    }
+    return MergeResult.NOTHING.withUnrevertedIfAny(item, credentials.reasonForKeeping(old), lost);
+  }
+
+  private static MergeResult writeWholeItem(
+      ItemRef item, NamespacedMount mount, Optional<StoredItem> now, StoredItem old) {
+    return MergeResult.ofWrite(
+        new WantedWrite.Item(item, mount, now, Optional.of(old), /* revertsCredentials= */ true));
+  }
+}
