@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,10 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 /**
  * Merges which entities and groups belong to which groups, one membership at a time. A membership
  * isn't reverted if its group or its member is excluded, or won't exist after the merge.
+ *
+ * <p>Vault stores each membership on one side only. That side is the <i>storing group</i>, and the
+ * other is the <i>referenced</i> one. For "ann is in dev", dev stores a reference to ann. For the
+ * subgroup in "dev is in staff", dev stores a reference to staff.
  */
 final class MembershipMerge {
   private final IdentityDraft draft;
@@ -39,13 +44,6 @@ final class MembershipMerge {
 
   /** The memberships in the running cluster, except those that the merge removes. */
   private final Set<Membership> staying;
-
-  /**
-   * The removed memberships whose member or group is new, and survives the merge. A revert keeps
-   * the items that its run created, which can grant access. So a membership that imposes a deny
-   * rule must stay.
-   */
-  private final List<Membership> removedLinksOfNewIdentities = new ArrayList<>();
 
   MembershipMerge(
       IdentityDraft draft,
@@ -75,7 +73,8 @@ final class MembershipMerge {
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    keepDenials();
+    keepDenials(now.stream().filter(this::isRemovedFromNewIdentity).toList());
+
     members.forEach((group, ids) -> draft.change(group, each -> each.withMembers(ids)));
     parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
   }
@@ -99,80 +98,108 @@ final class MembershipMerge {
 
   /** Removes a membership that the incident has added. */
   private void revertAddition(Membership link) {
-    boolean hasOldGroup = draft.before.get(link.group()).isPresent();
-    boolean hasOldHolder = draft.before.get(link.storingGroupId()).isPresent();
-    // A group that the incident has added is kept, so its member entities stay in it.
-    boolean staysAsAdded = !hasOldGroup && !hasOldHolder && !isDroppedWithRemovedIdentity(link);
-    if (staysAsAdded || draft.isRemoved(link.storingGroupId())) {
+    String storingId = link.storingGroupId();
+    String referencedId = link.referencedId();
+    if (staysInAddedGroup(link) || draft.isRemoved(storingId)) {
       return;
     }
     boolean isChosen =
-        wants(link.storingGroupId())
-            || (hasOldGroup && wants(link.group()))
-            || draft.isRemoved(link.referencedId());
-    if (!isChosen || selection.excludes(draft.refOf(link.storingGroupId()))) {
+        wants(storingId)
+            || (existedBefore(link.group()) && wants(link.group()))
+            || draft.isRemoved(referencedId);
+    if (!isChosen || selection.excludes(draft.refOf(storingId))) {
       return;
     }
-    if (isExcludedOrUnwritable(link.referencedId())) {
-      leaveOut(link.storingGroupId(), link.referencedId());
+
+    if (isExcludedOrUnwritable(referencedId)) {
+      reportLeftOut(storingId, referencedId);
     } else {
-      linksOf(link).remove(link.referencedId());
+      linksOf(link).remove(referencedId);
       staying.remove(link);
-      if (!draft.isRemoved(link.referencedId())
-          && (isAddedAndKept(link.member()) || isAddedAndKept(link.group()))) {
-        removedLinksOfNewIdentities.add(link);
+    }
+  }
+
+  /**
+   * Returns whether a membership is part of a group that the incident added. Such a group is kept,
+   * and so are its member entities and its added subgroups.
+   */
+  private boolean staysInAddedGroup(Membership link) {
+    return !existedBefore(link.group())
+        && !existedBefore(link.storingGroupId())
+        && !isDroppedWithRemovedIdentity(link);
+  }
+
+  /**
+   * Returns whether an added group loses a membership, because the merge removes the referenced
+   * side. That happens only if the incident is an earlier {@code recover} or {@code undo}.
+   */
+  private boolean isDroppedWithRemovedIdentity(Membership link) {
+    if (!mode.revertsEarlierRun() || !draft.isRemoved(link.referencedId())) {
+      return false;
+    }
+    if (!link.isNested()) {
+      return true;
+    }
+    // A subgroup never leaves a parent with a denying policy. The plan then refuses to remove the
+    // parent.
+    List<Identity> parent = draft.now.get(link.group()).stream().toList();
+    return draft.now.policiesOfGroups(parent).stream().noneMatch(isDenyingPolicy);
+  }
+
+  /** Returns whether the merge removes a current membership, but keeps its new member or group. */
+  private boolean isRemovedFromNewIdentity(Membership link) {
+    return !staying.contains(link)
+        && !draft.isRemoved(link.referencedId())
+        && (isAddedAndKept(link.member()) || isAddedAndKept(link.group()));
+  }
+
+  private boolean existedBefore(String id) {
+    return draft.before.get(id).isPresent();
+  }
+
+  private boolean isAddedAndKept(String id) {
+    return !existedBefore(id) && !draft.isRemoved(id);
+  }
+
+  /**
+   * Puts back those removed memberships that impose a deny rule. For example, an earlier run
+   * recovered the entity ann and put her into the group contractors, which denies a path. Reverting
+   * that run keeps ann and her grants, so she must stay in contractors.
+   *
+   * <p>This repeats, because a kept parent passes its denial to the groups below it.
+   */
+  private void keepDenials(List<Membership> removed) {
+    List<Membership> stillRemoved = new ArrayList<>(removed);
+    boolean keptAny = true;
+    while (keptAny) {
+      keptAny = false;
+      for (Iterator<Membership> links = stillRemoved.iterator(); links.hasNext(); ) {
+        Membership link = links.next();
+        if (imposesDenial(link) && !wouldFormCycle(link)) {
+          keepInDenyingGroup(link);
+          links.remove();
+          keptAny = true;
+        }
       }
     }
   }
 
-  /**
-   * Returns whether a membership that the reverted run added goes away, because the merge removes
-   * the identity that it refers to. A subgroup never leaves a parent with a denying policy, so that
-   * membership stays, and the plan refuses to remove the parent.
-   */
-  private boolean isDroppedWithRemovedIdentity(Membership link) {
-    return mode.revertsEarlierRun()
-        && draft.isRemoved(link.referencedId())
-        && (!link.isNested()
-            || draft.now.policiesOfGroups(draft.now.get(link.group()).stream().toList()).stream()
-                .noneMatch(isDenyingPolicy));
-  }
-
-  private boolean isAddedAndKept(String id) {
-    return draft.before.get(id).isEmpty() && !draft.isRemoved(id);
-  }
-
-  /**
-   * Repeats until nothing more is kept, because a kept parent passes its denial to the groups below
-   * it.
-   */
-  private void keepDenials() {
-    boolean keptAny;
-    do {
-      keptAny = removedLinksOfNewIdentities.removeIf(this::keepIfDenying);
-    } while (keptAny);
-  }
-
-  /**
-   * Keeps a membership without which the member would lose a denying policy, and returns whether it
-   * did.
-   */
-  private boolean keepIfDenying(Membership link) {
+  /** Returns whether the member would lose a denying policy without this membership. */
+  private boolean imposesDenial(Membership link) {
     Set<PolicyName> lost = policiesWithInherited(link.group());
     if (!isAddedAndKept(link.member())) {
       // An old subgroup must not keep a new parent's grants for a denial that it has anyway.
       lost.removeAll(policiesWithInherited(link.member()));
     }
-    boolean denies = lost.stream().anyMatch(isDenyingPolicy);
-    if (!denies || isInside(link.group(), link.member())) {
-      return false;
-    }
+    return lost.stream().anyMatch(isDenyingPolicy);
+  }
+
+  private void keepInDenyingGroup(Membership link) {
     linksOf(link).add(link.referencedId());
     draft.reportUnreverted(
         link.member(),
         MergeSkipReason.KEPT_IN_DENYING_GROUP,
         List.of(draft.refOf(link.group()).path().text()));
-    return true;
   }
 
   /**
@@ -180,45 +207,59 @@ final class MembershipMerge {
    * entity or group that is being recovered.
    */
   private void revertRemoval(Membership link) {
-    boolean isOfHolder = isChosenAndExists(link.storingGroupId());
-    String selectedId = isOfHolder ? link.storingGroupId() : link.referencedId();
-    String oppositeId = isOfHolder ? link.referencedId() : link.storingGroupId();
-    if (!isChosenAndExists(selectedId)) {
+    if (isChosenAndExists(link.storingGroupId())) {
+      revertRemovalFor(link, link.storingGroupId(), link.referencedId());
+    } else if (isChosenAndExists(link.referencedId())) {
+      revertRemovalFor(link, link.referencedId(), link.storingGroupId());
+    }
+  }
+
+  private void revertRemovalFor(Membership link, String selectedId, String oppositeId) {
+    if (draft.get(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
+      reportUnavailableSide(link, selectedId, oppositeId);
       return;
     }
-    // A subgroup's membership also counts as part of the parent group. Vault stores it in the
-    // subgroup, but the API shows and edits it on the parent.
-    boolean isPartOfOwn = isOfHolder || link.isNested();
-    boolean isAsked =
-        (isPartOfOwn && draft.options.overwrites())
-            || impliesLinks(selectedId)
-            || impliesLinks(oppositeId);
-    // If the other side of the membership is gone, look for a different entity or group with its
-    // name. Skip this if that side has a conflict of its own, which already explains the missing
-    // membership.
-    Optional<Identity> namesake =
-        draft.get(oppositeId).isPresent()
-                || isExcludedOrUnwritable(oppositeId)
-                || draft.hasFailure(oppositeId)
-            ? Optional.empty()
-            : draft.namesakeOf(oppositeId);
-    if (namesake.isPresent()) {
-      reportNamesake(selectedId, link.withIds(Map.of(oppositeId, namesake.get().id())));
-    } else if (draft.get(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
-      if (isPartOfOwn || impliesLinks(selectedId)) {
-        leaveOut(selectedId, oppositeId);
-      }
-    } else if (isAsked && link.isNested() && isInside(link.group(), link.member())) {
+    boolean isRequested =
+        (isPartOf(link, selectedId) && draft.options.overwrites())
+            || selectionIncludesMemberships(selectedId)
+            || selectionIncludesMemberships(oppositeId);
+    if (!isRequested) {
+      return;
+    }
+    if (link.isNested() && wouldFormCycle(link)) {
       draft.reportUnreverted(
           link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
-    } else if (isAsked) {
-      linksOf(link).add(link.referencedId());
-      draft.forceMembershipWrite(link);
-      if (draft.isRecreated(oppositeId)) {
-        draft.reportUnreverted(
-            selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
-      }
+      return;
     }
+
+    linksOf(link).add(link.referencedId());
+    draft.forceMembershipWrite(link);
+    if (draft.isRecreated(oppositeId)) {
+      draft.reportUnreverted(
+          selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
+    }
+  }
+
+  /** Reports a membership whose opposite side is gone, excluded or can't be written. */
+  private void reportUnavailableSide(Membership link, String selectedId, String oppositeId) {
+    // Another entity or group may have taken the name of a side that is gone. That doesn't matter
+    // if an exclusion or a conflict already explains the missing membership.
+    boolean isExplained = isExcludedOrUnwritable(oppositeId) || draft.hasFailure(oppositeId);
+    Optional<Identity> namesake = isExplained ? Optional.empty() : draft.namesakeOf(oppositeId);
+    if (namesake.isPresent()) {
+      reportNamesake(selectedId, link.withIds(Map.of(oppositeId, namesake.get().id())));
+    } else if (isPartOf(link, selectedId) || selectionIncludesMemberships(selectedId)) {
+      reportLeftOut(selectedId, oppositeId);
+    }
+  }
+
+  /**
+   * Returns whether a membership counts as part of one of its sides. An entity's is part of its
+   * group alone. A subgroup's is part of both: Vault stores it in the subgroup, but the API shows
+   * and edits it on the parent.
+   */
+  private static boolean isPartOf(Membership link, String sideId) {
+    return link.isNested() || sideId.equals(link.storingGroupId());
   }
 
   /**
@@ -226,7 +267,7 @@ final class MembershipMerge {
    * does if the incident deleted it. When overwriting, it also does for a recreated copy, which an
    * interrupted run may have left without its memberships.
    */
-  private boolean impliesLinks(String id) {
+  private boolean selectionIncludesMemberships(String id) {
     return wants(id)
         && (draft.wasDeleted(id) || (draft.isRecreated(id) && draft.options.overwrites()));
   }
@@ -251,14 +292,14 @@ final class MembershipMerge {
     }
   }
 
-  private void leaveOut(String id, String otherEnd) {
+  private void reportLeftOut(String id, String otherEnd) {
     draft.reportUnreverted(
         id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
   }
 
-  /** Returns whether {@code group} is {@code outer}, or a direct or indirect member of it. */
-  private boolean isInside(String group, String outer) {
-    return withAncestors(group).contains(outer);
+  /** Returns whether the membership's group is its member, or is directly or indirectly in it. */
+  private boolean wouldFormCycle(Membership link) {
+    return withAncestors(link.group()).contains(link.member());
   }
 
   private Set<PolicyName> policiesWithInherited(String group) {
