@@ -2,17 +2,16 @@ package vaultsnapshot.recovery.merge;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -26,7 +25,7 @@ final class QuotaMerge {
    */
   private static final String MOUNT_UUID_FIELD = "path";
 
-  private static final List<String> PATH = List.of("namespace_path", "mount_path");
+  private static final List<String> STORED_PATH_FIELDS = List.of("namespace_path", "mount_path");
 
   private final ThreeStates states;
   private final UndoSelection selection;
@@ -52,45 +51,58 @@ final class QuotaMerge {
 
   private MergeResult merge(StoredItem old) {
     ItemRef item = ItemRef.of(old.mainPart().orElseThrow());
-    Optional<MountState> mount = mountAtStoredPath(old, states.before);
-    Optional<JsonObject> to = fieldsIn(states.after, old);
+    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
+    Optional<JsonObject> after = fieldsIn(states.after, old);
     Optional<JsonObject> now = fieldsIn(states.now, old);
-    JsonObject from = comparable(old, mount);
+    JsonObject before = comparable(old, oldMount);
     FieldRules rules = old.fieldRules();
-    if (!isChosen(item, mount) || isSame(rules, from, to) || isSame(rules, from, now)) {
+    if (!isChosen(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
       return MergeResult.NOTHING;
     }
-    if (mount.isPresent() && !existsAfterwards(mount.get().uuid())) {
-      // The quota's old mount is gone. That is a conflict if the mount was disabled after the
-      // incident and the quota still exists, because the quota then keeps limiting whatever the
-      // incident pointed it at.
-      boolean limitsAnother = now.isPresent() && states.after.mount(mount.get().uuid()).isPresent();
-      return MergeResult.ofUnreverted(
-          item,
-          limitsAnother ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
-          mount.get().path().text());
+    if (oldMount.isPresent() && !existsAfterwards(oldMount.get().uuid())) {
+      return reportMissingMount(item, old, oldMount.get());
     }
-    Optional<StoredItem> current = states.now.item(old.id());
-    Optional<NamespacedMount> limited = mount.map(MountState::mount);
+
+    // A quota's fields are merged as one unit, so the whole old quota is written.
+    WantedWrite write =
+        new WantedWrite.Quota(
+            item, states.now.item(old.id()), old, oldMount.map(MountState::mount));
     if (now.isEmpty()) {
-      // Disabling a mount also deletes its quotas, as when a replacement mount must make room for
-      // the original. So a missing quota doesn't count as deleted on purpose if the mount that it
-      // applied to after the incident is gone.
-      boolean wasDeletedLater =
-          to.filter(after ->
-                  Json.text(after, MOUNT_UUID_FIELD).map(this::existsAfterwards).orElse(true))
-              .isPresent();
+      boolean wasDeletedLater = after.isPresent() && !losesItsMount(after.get());
       return wasDeletedLater
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
-          : MergeResult.ofWrite(new WantedWrite.Quota(item, current, old, limited));
+          : MergeResult.ofWrite(write);
     }
-    if (to.isEmpty()) {
+    if (after.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
-    // A quota's fields are merged as one unit, so the whole old quota is written.
-    FieldMerge.Result result = FieldMerge.of(rules, from, to.get(), now.get(), false);
-    return MergeResult.ofFields(
-        item, result, () -> new WantedWrite.Quota(item, current, old, limited));
+    FieldMerge.Result result =
+        FieldMerge.of(rules, before, after.get(), now.get(), /* oldCredentials= */ false);
+    return MergeResult.ofFields(item, result, () -> write);
+  }
+
+  /**
+   * Reports a quota whose old mount is gone. That is a conflict if the mount was disabled after the
+   * incident and the quota still exists, because the quota then keeps limiting whatever the
+   * incident pointed it at.
+   */
+  private MergeResult reportMissingMount(ItemRef item, StoredItem old, MountState oldMount) {
+    boolean limitsAnother =
+        states.now.item(old.id()).isPresent() && states.after.mount(oldMount.uuid()).isPresent();
+    return MergeResult.ofUnreverted(
+        item,
+        limitsAnother ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
+        oldMount.path().text());
+  }
+
+  /**
+   * Returns whether the quota with these comparable fields has a mount that won't exist afterwards.
+   * Disabling a mount also deletes its quotas, as when a replacement mount must make room for the
+   * original. Such a quota wasn't deleted on purpose.
+   */
+  private boolean losesItsMount(JsonObject fields) {
+    Optional<String> mountUuid = Json.text(fields, MOUNT_UUID_FIELD);
+    return mountUuid.isPresent() && !existsAfterwards(mountUuid.get());
   }
 
   /**
@@ -110,14 +122,15 @@ final class QuotaMerge {
     return recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent();
   }
 
+  /** Returns the comparable fields that the old quota has in a later state, if it exists there. */
   private Optional<JsonObject> fieldsIn(ClusterState state, StoredItem old) {
-    return state.item(old.id()).map(quota -> comparable(quota, mountOf(quota, state, old)));
+    return state.item(old.id()).map(quota -> comparable(quota, inferMount(quota, state, old)));
   }
 
   private static JsonObject comparable(StoredItem quota, Optional<MountState> mount) {
     JsonObject fields = quota.fields().deepCopy();
     if (mount.isPresent()) {
-      PATH.forEach(fields::remove);
+      STORED_PATH_FIELDS.forEach(fields::remove);
       fields.addProperty(MOUNT_UUID_FIELD, mount.get().uuid());
       // Ignore "inheritable": it has no effect on a mount's quota, and its stored value depends on
       // how the quota was written.
@@ -130,30 +143,50 @@ final class QuotaMerge {
   }
 
   /**
-   * Finds the mount that a quota applies to. When a server moves a mount, it updates the quota in
-   * memory but stores the old path, so the stored path is used only if there is no better evidence.
+   * Finds the mount that a quota applies to in a state after the incident. The stored path can be
+   * outdated: after {@code a/} has moved to {@code b/}, the server limits {@code b/}, but the
+   * quota's record still says {@code a/}.
+   *
+   * @param old the same quota before the incident
    */
-  private Optional<MountState> mountOf(StoredItem quota, ClusterState state, StoredItem old) {
+  private Optional<MountState> inferMount(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
     if (oldMount.isEmpty() && pathOf(quota).equals(pathOf(old))) {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
-    if (state.quotaPaths().containsKey(quota.path())) {
-      return liveMountOf(quota);
+    boolean isReportedByServer = state.quotaPaths().containsKey(quota.path());
+    if (isReportedByServer) {
+      return mountReportedByServer(quota);
     }
-    boolean matchesCurrentQuota =
-        states.now.item(quota.id()).filter(now -> hasSameIdAndPath(quota, now)).isPresent();
-    return Stream.of(
-            liveMountOf(quota).filter(_ -> matchesCurrentQuota),
-            oldMount.filter(_ -> hasSameIdAndPath(quota, old)),
-            mountAtStoredPath(quota, state),
-            mountAtStoredPath(quota, states.before),
-            oldMount.filter(_ -> pathOf(quota).isPresent()))
-        .flatMap(candidate -> candidate.flatMap(mount -> state.mount(mount.uuid())).stream())
+    return likelyMounts(quota, state, old).stream()
+        .flatMap(candidate -> state.mount(candidate.uuid()).stream())
         .findFirst();
   }
 
-  private Optional<MountState> liveMountOf(StoredItem quota) {
+  /** Returns the mounts that a stored quota may apply to, with the best evidence first. */
+  private List<MountState> likelyMounts(StoredItem quota, ClusterState state, StoredItem old) {
+    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
+    List<MountState> candidates = new ArrayList<>();
+    // The quota has kept its ID and path until now, so the running server knows its mount.
+    if (states.now.item(quota.id()).filter(now -> hasSameIdAndPath(quota, now)).isPresent()) {
+      mountReportedByServer(quota).ifPresent(candidates::add);
+    }
+    // The incident didn't point it elsewhere, so it has followed its old mount.
+    if (hasSameIdAndPath(quota, old)) {
+      oldMount.ifPresent(candidates::add);
+    }
+    // Its stored path is up to date.
+    mountAtStoredPath(quota, state).ifPresent(candidates::add);
+    // It was pointed at a mount that the incident then moved.
+    mountAtStoredPath(quota, states.before).ifPresent(candidates::add);
+    // Its stored path leads to no mount, so assume that it still has the old one.
+    if (pathOf(quota).isPresent()) {
+      oldMount.ifPresent(candidates::add);
+    }
+    return candidates;
+  }
+
+  private Optional<MountState> mountReportedByServer(StoredItem quota) {
     FullPath live = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
     return states.now.mountsNotBeingDisabled().stream()
         .filter(mount -> mount.path().contains(live))
