@@ -10,6 +10,9 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 /**
  * Merges KV secrets. Secrets are matched by their engine and name. A secret's whole value is merged
  * as a single field, and its version numbers aren't compared.
+ *
+ * <p>The incident can itself be a <i>run</i>: an earlier {@code recover} or {@code undo}. A run
+ * <i>revives</i> a secret if it writes a value to one that was soft-deleted.
  */
 final class SecretMerge {
   private final ThreeStates states;
@@ -34,36 +37,50 @@ final class SecretMerge {
                 states
                     .after
                     .mount(old.engineUuid())
-                    .map(after -> after.path().resolve(old.name())));
+                    .map(moved -> moved.path().resolve(old.name())));
     Optional<SecretState> to = states.after.secret(id);
     Optional<SecretState> now = states.now.secret(id);
     if (!states.isChosen(selection, engine, item)) {
       return MergeResult.NOTHING;
     }
-    if (old.hash().isEmpty() && old.version() > 0 && to.isEmpty()) {
+    boolean wasSoftDeleted = !hasValue(old) && old.version() > 0;
+    if (wasSoftDeleted && to.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered.
       return states.isMountRecovered(engine)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
-    MergeResult merge = MergeResult.NOTHING;
     if (to.isEmpty()) {
-      merge = states.inMount(engine, item, current -> revertDeletion(item, current, old, now));
-    } else if (wasScheduledForDeletion(old, to.get())
-        || !SecretState.FIELDS.differingFields(old.fields(), to.get().fields()).isEmpty()) {
-      merge =
-          states.inMount(engine, item, current -> revertEdit(item, current, old, to.get(), now));
+      return states.inMount(engine, item, current -> revertDeletion(item, current, old, now));
     }
-    if (to.filter(after -> after.hasExpiredSince(old)).isPresent()) {
+
+    SecretState after = to.get();
+    MergeResult merge = MergeResult.NOTHING;
+    if (wasEdited(old, after)) {
+      merge = states.inMount(engine, item, current -> revertEdit(item, current, old, after, now));
+    }
+    if (after.hasExpiredSince(old)) {
       merge = merge.plus(List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
-    List<String> destroyed =
-        to.map(SecretState::destroyedVersions).orElse(List.of()).stream()
-            .filter(number -> Long.parseLong(number) < old.version())
-            .filter(number -> !old.destroyedVersions().contains(number))
-            .toList();
-    return merge.withUnrevertedIfAny(item, MergeSkipReason.DESTROYED_VERSIONS, destroyed);
+    return merge.withUnrevertedIfAny(
+        item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(old, after));
+  }
+
+  private static boolean wasEdited(SecretState old, SecretState after) {
+    return wasScheduledForDeletion(old, after)
+        || !SecretState.FIELDS.differingFields(old.fields(), after.fields()).isEmpty();
+  }
+
+  /**
+   * Returns the versions from before the old value that the incident destroyed. They are only
+   * reported, because the merge writes back nothing but the old value.
+   */
+  private static List<String> earlierVersionsDestroyed(SecretState old, SecretState after) {
+    return after.destroyedVersions().stream()
+        .filter(number -> Long.parseLong(number) < old.version())
+        .filter(number -> !old.destroyedVersions().contains(number))
+        .toList();
   }
 
   /**
@@ -74,13 +91,12 @@ final class SecretMerge {
       ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
       return MergeResult.ofWrite(
-          new WantedWrite.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
+          new WantedWrite.KvSecret(
+              item, engine, now, old, /* revertsValue= */ hasValue(old), old.settings()));
     }
-    FieldMerge.Result result =
-        FieldMerge.of(SecretState.FIELDS, old.fields(), Json.of(), now.get().fields(), false);
+    FieldMerge.Result result = mergeFields(old.fields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
-        ? MergeResult.ofFields(
-            item, result, () -> write(item, engine, old, now.get(), result, false))
+        ? MergeResult.ofFields(item, result, () -> write(item, engine, old, now.get(), result))
         : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
@@ -88,62 +104,90 @@ final class SecretMerge {
       ItemRef item,
       NamespacedMount engine,
       SecretState old,
-      SecretState to,
-      Optional<SecretState> now) {
-    if (now.isEmpty()) {
+      SecretState after,
+      Optional<SecretState> current) {
+    boolean hadNoValueBeforeRun = states.mode.revertsEarlierRun() && !hasValue(old);
+    if (current.isEmpty()) {
       // Removing a secret that the run revived leaves nothing to revert.
-      boolean wasRevived =
-          states.mode.revertsEarlierRun() && old.hash().isEmpty() && to.hash().isPresent();
+      boolean wasRevived = hadNoValueBeforeRun && hasValue(after);
       return wasRevived
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
-    JsonObject before = old.fields();
-    JsonObject after = to.fields();
-    if (old.hash().isEmpty() || to.hasExpiredSince(old)) {
-      // An added value stays, and so does an expiry.
-      before.remove(FieldMerge.VALUE);
-      after.remove(FieldMerge.VALUE);
-    } else if (states.mode.revertsEarlierRun()
-        && to.version() != old.version()
-        && now.get().hasExpiredSince(to)) {
-      // The expiry of the run's own version isn't later work.
-      after.remove(FieldMerge.VALUE);
+
+    SecretState now = current.get();
+    FieldMerge.Result result = mergeEditedFields(old, after, now);
+    if (hadNoValueBeforeRun && !result.conflicts().isEmpty()) {
+      // The advice for an ordinary conflict is another undo. That wouldn't help here, because undo
+      // counts a revived secret as added, and keeps it.
+      MergeResult merge =
+          result.needsWrite()
+              ? MergeResult.ofWrite(write(item, engine, old, now, result))
+              : MergeResult.NOTHING;
+      return merge.withUnrevertedIfAny(
+          item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
-    FieldMerge.Result result =
-        FieldMerge.of(SecretState.FIELDS, before, after, now.get().fields(), false);
-    if (states.mode.revertsEarlierRun() && old.hash().isEmpty() && !result.conflicts().isEmpty()) {
-      // A conflict would suggest an ordinary undo, to which this secret counts as added.
-      return (result.needsWrite()
-              ? MergeResult.ofWrite(write(item, engine, old, now.get(), result, false))
-              : MergeResult.NOTHING)
-          .withUnrevertedIfAny(item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
+
+    // Somebody destroyed the old value after the incident, so it must not come back.
+    String oldVersion = Long.toString(old.version());
+    boolean wasDestroyedLater =
+        now.destroyedVersions().contains(oldVersion)
+            && !after.destroyedVersions().contains(oldVersion);
+    if (wasDestroyedLater && changesValue(result, now)) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.DESTROYED_LATER, oldVersion);
     }
-    String version = Long.toString(old.version());
-    if (now.get().destroyedVersions().contains(version)
-        && !to.destroyedVersions().contains(version)
-        && !Json.text(result.fields(), FieldMerge.VALUE).equals(now.get().hash())) {
-      return MergeResult.ofUnreverted(item, MergeSkipReason.DESTROYED_LATER, version);
+
+    if (wasScheduledForDeletion(old, after) && hasSameCurrentVersion(after, now)) {
+      // Even an unchanged value is written, because only a new version has no deletion time.
+      WantedWrite newVersion =
+          new WantedWrite.KvSecret(
+              item, engine, current, old, /* revertsValue= */ true, withoutValue(result.fields()));
+      return MergeResult.ofFields(item, result.withForcedWrite(), () -> newVersion);
     }
-    boolean needsVersion =
-        wasScheduledForDeletion(old, to)
-            && now.get().writtenAt().equals(to.writtenAt())
-            && now.get().hash().equals(to.hash());
-    return MergeResult.ofFields(
-        item,
-        needsVersion ? result.withForcedWrite() : result,
-        () -> write(item, engine, old, now.get(), result, needsVersion));
+    return MergeResult.ofFields(item, result, () -> write(item, engine, old, now, result));
+  }
+
+  private FieldMerge.Result mergeEditedFields(SecretState old, SecretState after, SecretState now) {
+    if (!hasValue(old) || after.hasExpiredSince(old)) {
+      // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
+      return mergeFields(withoutValue(old.fields()), withoutValue(after.fields()), now);
+    }
+    boolean hasRunsVersionExpired =
+        states.mode.revertsEarlierRun()
+            && after.version() != old.version()
+            && now.hasExpiredSince(after);
+    if (hasRunsVersionExpired) {
+      // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
+      return mergeFields(old.fields(), withoutValue(after.fields()), now);
+    }
+    return mergeFields(old.fields(), after.fields(), now);
+  }
+
+  private static FieldMerge.Result mergeFields(
+      JsonObject before, JsonObject after, SecretState now) {
+    return FieldMerge.of(
+        SecretState.FIELDS, before, after, now.fields(), /* oldCredentials= */ false);
   }
 
   /**
    * Returns whether the incident scheduled the deletion of the secret's current version. Vault sets
    * the deletion time when a version is written, so the merge reverts it by writing a new version.
    */
-  private static boolean wasScheduledForDeletion(SecretState old, SecretState to) {
-    return old.hash().isPresent()
-        && !old.hasDeletionTime()
-        && to.hash().isPresent()
-        && to.hasDeletionTime();
+  private static boolean wasScheduledForDeletion(SecretState old, SecretState after) {
+    return hasValue(old) && !old.hasDeletionTime() && hasValue(after) && after.hasDeletionTime();
+  }
+
+  private static boolean hasSameCurrentVersion(SecretState one, SecretState other) {
+    return one.writtenAt().equals(other.writtenAt()) && one.hash().equals(other.hash());
+  }
+
+  /** Returns whether the secret has a newest version, and that version isn't deleted. */
+  private static boolean hasValue(SecretState secret) {
+    return secret.hash().isPresent();
+  }
+
+  private static boolean changesValue(FieldMerge.Result result, SecretState now) {
+    return !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
   }
 
   private static WantedWrite write(
@@ -151,12 +195,19 @@ final class SecretMerge {
       NamespacedMount engine,
       SecretState old,
       SecretState now,
-      FieldMerge.Result result,
-      boolean needsVersion) {
-    JsonObject settings = result.fields().deepCopy();
+      FieldMerge.Result result) {
+    return new WantedWrite.KvSecret(
+        item,
+        engine,
+        Optional.of(now),
+        old,
+        changesValue(result, now),
+        withoutValue(result.fields()));
+  }
+
+  private static JsonObject withoutValue(JsonObject fields) {
+    JsonObject settings = fields.deepCopy();
     settings.remove(FieldMerge.VALUE);
-    boolean getsOldValue =
-        needsVersion || !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
-    return new WantedWrite.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
+    return settings;
   }
 }
