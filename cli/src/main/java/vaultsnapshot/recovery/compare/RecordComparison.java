@@ -5,33 +5,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.IntendedOmission;
-import vaultsnapshot.recovery.plan.ItemProblem;
-import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
-import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -49,12 +41,18 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * server can tidy them away at any time.
  */
 public final class RecordComparison {
-
   private final Optional<StoredItem> old;
   private final Optional<StoredItem> now;
-  private final Map<String, byte[]> recordsAfterWrite = new TreeMap<>();
   private final boolean revertsCredentials;
-  private Difference difference;
+  private final Write write;
+
+  /**
+   * The write that recovers an item.
+   *
+   * @param records all of the item's records after the write, by storage key. The write deletes
+   *     each current record that isn't among them
+   */
+  record Write(Difference difference, Map<String, byte[]> records) {}
 
   /**
    * Compares an item's two states.
@@ -75,31 +73,45 @@ public final class RecordComparison {
     this.revertsCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
-      difference =
-          overwriteDifference(
-              FieldDiffs.between(
-                  now.orElseThrow().fieldRules(), now.orElseThrow().fields(), Json.of()),
-              List.of(SideEffect.RESETS_TO_DEFAULTS.note()));
+      this.write = resetToDefaults(now.orElseThrow());
     } else if (exists()) {
-      difference = compare(old.get(), now.orElseThrow());
+      this.write = new ItemOverwrite(old.get(), now.orElseThrow(), revertsCredentials).plan();
     } else {
-      recordsAfterWrite.putAll(old.get().records());
-      difference =
-          old.get().isSettings()
-              ? overwriteDifference(
-                  FieldDiffs.between(old.get().fieldRules(), Json.of(), old.get().fields()),
-                  List.of(SideEffect.REPLACES_DEFAULTS.note()))
-              : differenceOfMissingItem(old.get());
+      this.write = recreate(old.get());
     }
   }
 
+  private RecordComparison(RecordComparison original, Write write) {
+    this.old = original.old;
+    this.now = original.now;
+    this.revertsCredentials = original.revertsCredentials;
+    this.write = write;
+  }
+
+  private static Write resetToDefaults(StoredItem current) {
+    List<FieldDiff> fields = FieldDiffs.between(current.fieldRules(), current.fields(), Json.of());
+    return new Write(
+        overwriteDifference(fields, List.of(SideEffect.RESETS_TO_DEFAULTS.note())), Map.of());
+  }
+
+  private static Write recreate(StoredItem old) {
+    Map<String, byte[]> records = new TreeMap<>(old.records());
+    if (old.isSettings()) {
+      List<FieldDiff> fields = FieldDiffs.between(old.fieldRules(), Json.of(), old.fields());
+      return new Write(
+          overwriteDifference(fields, List.of(SideEffect.REPLACES_DEFAULTS.note())), records);
+    }
+    return new Write(differenceOfMissingItem(old), records);
+  }
+
+  /** Returns whether the running cluster has an item, and not only records that one left behind. */
   private boolean exists() {
     return now.flatMap(StoredItem::mainPart).isPresent();
   }
 
   public Difference difference() {
     if (!exists()) {
-      return difference;
+      return write.difference();
     }
     // Hash the current fields, but leave out credentials that the write keeps, so that rotating
     // them doesn't outdate the plan.
@@ -112,7 +124,7 @@ public final class RecordComparison {
             rules.credentials().contains(field)
                 ? !revertsCredentials
                 : rules.ignored().contains(field));
-    return difference.withLiveValuesHashed(current.id(), replaced);
+    return write.difference().withLiveValuesHashed(current.id(), replaced);
   }
 
   /** Returns the path of the item that the running cluster has, which may have been renamed. */
@@ -125,15 +137,16 @@ public final class RecordComparison {
   }
 
   /**
-   * Renames the running cluster's item instead of overwriting it, so that it stays next to the
-   * recovered one.
+   * Returns a comparison that renames the running cluster's item instead of overwriting it, so that
+   * it stays next to the recovered one.
    *
    * @param name the current item's new name
    * @param newPath the current item's Vault path after the rename
    */
-  public void keepCurrentAs(String name, FullPath newPath) throws IOException {
+  public RecordComparison withCurrentKeptAs(String name, FullPath newPath) throws IOException {
     StoredItem current = now.orElseThrow();
     String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
+    Map<String, byte[]> records = new TreeMap<>(write.records());
     for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
       String key = record.getKey();
       byte[] content = record.getValue();
@@ -145,7 +158,7 @@ public final class RecordComparison {
         content = bytes(json);
       }
       boolean hasNameInKey = !current.parsedKey().type().form().isStoredById();
-      recordsAfterWrite.put(
+      records.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
@@ -153,10 +166,11 @@ public final class RecordComparison {
         Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
     // Add the remark that the key was created again only if it was. A key that was only rotated is
     // renamed too, if its old versions are requested.
-    difference =
-        difference.hasRemark(SideEffect.RECREATED)
+    Difference difference =
+        write.difference().hasRemark(SideEffect.RECREATED)
             ? renaming.asRecreated()
             : renaming.withMark(Difference.Mark.CREATED_AGAIN);
+    return new RecordComparison(this, new Write(difference, records));
   }
 
   /**
@@ -165,17 +179,17 @@ public final class RecordComparison {
    */
   public List<RecordChange> changes(String path, String mountId) {
     Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
-    Set<String> keys = new TreeSet<>(recordsAfterWrite.keySet());
+    Set<String> keys = new TreeSet<>(write.records().keySet());
     keys.addAll(own.keySet());
     return keys.stream()
-        .filter(key -> !exists() || !Arrays.equals(own.get(key), recordsAfterWrite.get(key)))
+        .filter(key -> !exists() || !Arrays.equals(own.get(key), write.records().get(key)))
         .map(key ->
             new RecordChange(
                 path,
                 mountId,
                 key,
                 Optional.ofNullable(own.get(key)),
-                Optional.ofNullable(recordsAfterWrite.get(key))))
+                Optional.ofNullable(write.records().get(key))))
         .toList();
   }
 
@@ -184,23 +198,23 @@ public final class RecordComparison {
    * that it gains or loses.
    */
   public ReferenceChange references(NamespacedMount mount) {
-    Optional<ItemPart> before = now.flatMap(StoredItem::mainPart);
-    Optional<ItemPart> after = old.flatMap(StoredItem::mainPart);
-    Set<String> idsBefore = ownIds(before, mount);
-    Set<String> idsAfter = new HashSet<>(revertsCredentials ? ownIds(after, mount) : idsBefore);
+    Optional<ItemPart> current = now.flatMap(StoredItem::mainPart);
+    Optional<ItemPart> written = old.flatMap(StoredItem::mainPart);
+    Set<String> idsBefore = ownIds(current, mount);
+    Set<String> idsAfter = new HashSet<>(revertsCredentials ? ownIds(written, mount) : idsBefore);
     boolean keepsCurrent =
-        before.isPresent()
-            && before.get().type().form().isStoredById()
-            && recordsAfterWrite.containsKey(before.get().parsedKey().storageKey());
+        current.isPresent()
+            && current.get().type().form().isStoredById()
+            && write.records().containsKey(current.get().parsedKey().storageKey());
     if (keepsCurrent) {
       idsAfter.addAll(idsBefore);
     }
     return ReferenceChange.between(
-            before.map(Ids::referencedBy).orElse(Set.of()),
-            after.map(Ids::referencedBy).orElse(Set.of()))
+            current.map(Ids::referencedBy).orElse(Set.of()),
+            written.map(Ids::referencedBy).orElse(Set.of()))
         .withItemIds(idsBefore, idsAfter)
-        .withDependencies(after.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
-        .withReplacedItems(before.map(part -> Set.of(part.id())).orElse(Set.of()));
+        .withDependencies(written.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
+        .withReplacedItems(current.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 
   private static Set<String> ownIds(Optional<ItemPart> item, NamespacedMount mount) {
@@ -215,9 +229,9 @@ public final class RecordComparison {
    */
   public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
     Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
-    return recordsAfterWrite.keySet().stream()
+    return write.records().keySet().stream()
         .filter(key -> current.containsKey(key) && !own.contains(key))
-        .anyMatch(key -> !Arrays.equals(current.get(key), recordsAfterWrite.get(key)));
+        .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
   }
 
   /**
@@ -235,187 +249,15 @@ public final class RecordComparison {
         : Optional.empty();
   }
 
-  private Difference compare(StoredItem then, StoredItem current) throws IOException {
-    ItemPart currentPart = current.mainPart().orElseThrow();
-    ItemComparison comparison = ItemComparison.backward(then.mainPart().orElseThrow(), currentPart);
-    List<String> credentials = new ArrayList<>(then.credentialsLostIn(current));
-    if (credentials.isEmpty() && revertsCredentials && isRotated(then, current)) {
-      credentials.add("key material");
-    }
-    List<String> bound = revertsCredentials ? List.of() : boundToCurrentPassword(then, current);
-    List<String> boundNames = bound.stream().map(FieldRules::planName).toList();
-    Set<String> settingNames =
-        comparison.nonCredentialChanges().stream()
-            .map(FieldChange::name)
-            .filter(name -> !boundNames.contains(name))
-            .collect(Collectors.toSet());
-    List<FieldDiff> fields =
-        FieldDiffs.between(currentPart.type().fieldRules(), current.fields(), then.fields())
-            .stream()
-            .filter(field -> settingNames.contains(field.name()))
-            .toList();
-    List<Note> changes = new ArrayList<>();
-    if (revertsCredentials
-        && ItemComparison.isTransitKeyRolledBack(then.mainPart().orElseThrow(), currentPart)) {
-      takeOldRecords(then, current);
-      changes.add(SideEffect.ADDS_KEY_VERSIONS.note());
-      return overwriteDifference(fields, changes).withMark(Difference.Mark.CREATED_AGAIN);
-    }
-    Difference result;
-    if (revertsCredentials || currentPart.type().fieldRules().credentials().isEmpty()) {
-      takeOldRecords(then, current);
-      changes.addAll(describeOldCredentials(then, current, credentials));
-      if (!then.id().equals(current.id())) {
-        changes.add(SideEffect.ORIGINAL_ID.note());
-      }
-      if (revertsCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
-        changes.add(SideEffect.ROTATES_PASSWORD.note());
-      }
-      result = overwriteDifference(fields, changes);
-    } else {
-      JsonObject settings = withCurrentCredentials(then, current, bound);
-      List<String> erased =
-          currentPart.type().fieldRules().erasedPasswords(then.fields(), current.fields()).stream()
-              .map(FieldRules::planName)
-              .toList();
-      if (!erased.isEmpty()) {
-        changes.add(SideEffect.REFILLS_CREDENTIALS.noteWithValues(erased));
-        credentials.removeAll(erased);
-      }
-      List<Note> problems =
-          current.parsedKey().isTransitKey()
-              ? TransitRecords.fitVersions(settings, current)
-              : List.of();
-      recordsAfterWrite.putAll(current.records());
-      recordsAfterWrite.put(then.parsedKey().storageKey(), bytes(settings));
-      result = overwriteDifference(fields, changes).withProblems(problems);
-      if (!bound.isEmpty()) {
-        result = result.withProblems(List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(boundNames)));
-      }
-      // If nothing is written, no remark says that the item was created again. So list that among
-      // the things that aren't recovered.
-      if (result.state() == State.SAME && comparison.isRecreated() && !credentials.isEmpty()) {
-        result = result.withOmissions(List.of(SideEffect.RECREATED.note()));
-      }
-      result = result.withOmissions(MergeSkipReason.KEPT_CREDENTIALS.noteIfAny(credentials));
-    }
-    return comparison.isRecreated() ? result.asRecreated() : result;
-  }
-
-  /**
-   * Returns the changed fields that must keep their current values, because the password that
-   * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
-   */
-  private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
-    FieldRules rules = then.fieldRules();
-    return rules.accounts().stream()
-        .filter(account ->
-            !rules
-                .differingFields(account.passwordFields(), then.fields(), current.fields())
-                .isEmpty())
-        .flatMap(account ->
-            rules
-                .differingFields(account.fieldsBoundToPassword(), then.fields(), current.fields())
-                .stream())
-        .distinct()
-        .toList();
-  }
-
-  /**
-   * Returns whether the credentials that the server rotates automatically differ between the item's
-   * old and current state. {@code diff} ignores those credentials.
-   */
-  private static boolean isRotated(StoredItem then, StoredItem current) {
-    FieldRules rules = then.fieldRules();
-    return rules.credentials().stream()
-        .filter(rules.ignored()::contains)
-        .anyMatch(field -> !Objects.equals(then.fields().get(field), current.fields().get(field)));
-  }
-
-  /**
-   * Makes the item's old storage records the ones to write, but keeps newer records that still
-   * belong to the item, such as secret IDs issued since the snapshot.
-   */
-  private void takeOldRecords(StoredItem then, StoredItem current) {
-    recordsAfterWrite.putAll(then.records());
-    // Don't bring back secret IDs that may have expired or been used up.
-    recordsAfterWrite.keySet().removeAll(then.secretIdKeysPossiblySpentBy(current));
-    Set<String> kept = new HashSet<>();
-    if (then.secretIdPrefix().equals(current.secretIdPrefix())) {
-      kept.addAll(current.secretIdKeys(_ -> true));
-    }
-    if (!revertsCredentials) {
-      recordsAfterWrite.keySet().removeAll(then.extraStorageKeys());
-    }
-    if (then.id().equals(current.id())) {
-      current.extraStorageKeys().stream()
-          .filter(key -> !recordsAfterWrite.containsKey(key))
-          .forEach(kept::add);
-    }
-    kept.forEach(key -> recordsAfterWrite.put(key, current.records().get(key)));
-  }
-
-  private static List<Note> describeOldCredentials(
-      StoredItem then, StoredItem current, List<String> credentials) {
-    List<Note> remarks = new ArrayList<>();
-    if (!credentials.isEmpty()) {
-      remarks.add(
-          holdsKey(current)
-              ? SideEffect.DESTROYS_KEY.note()
-              : SideEffect.REPLACES_CREDENTIALS.noteWithValues(credentials));
-      if (isOverdueOidcKey(then, current.mainPart().orElseThrow().takenAt())) {
-        remarks.add(SideEffect.OVERDUE_KEY.note());
-      }
-    }
-    if (!then.secretIdPrefix().equals(current.secretIdPrefix()) && current.secretIdCount() > 0) {
-      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(current.secretIdCount()));
-    }
-    return remarks;
-  }
-
-  /**
-   * Returns the content of the item's main storage record from the older snapshot, but with the
-   * current values of its credentials and of the fields that the server sets.
-   *
-   * @param bound further fields that keep their current values, because they belong to the current
-   *     password
-   */
-  private static JsonObject withCurrentCredentials(
-      StoredItem then, StoredItem current, List<String> bound) {
-    FieldRules rules = then.fieldRules();
-    JsonObject fields = then.fields().deepCopy();
-    for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
-      FieldRules.copyFields(kept, current.fields().deepCopy(), fields);
-    }
-    FieldRules.copyFields(
-        rules.erasedPasswords(then.fields(), current.fields()), then.fields(), fields);
-    return rules.unflatten(fields);
-  }
-
   static byte[] bytes(JsonObject record) {
     return record.toString().getBytes(UTF_8);
   }
 
-  private static boolean isStaticRole(StoredItem item) {
+  static boolean isStaticRole(StoredItem item) {
     return item.parsedKey().relativeKey().startsWith("static-role/");
   }
 
-  private static boolean isOverdueOidcKey(StoredItem item, Instant now) {
-    return item.parsedKey().type().form() == RecordType.Form.OIDC_KEY
-        && Json.text(item.fields(), "next_rotation")
-            .map(Instant::parse)
-            .filter(now::isAfter)
-            .isPresent();
-  }
-
-  private static boolean holdsKey(StoredItem item) {
-    RecordType type = item.parsedKey().type();
-    return type.holdsKeyMaterial()
-        || type.form() == RecordType.Form.OIDC_KEY
-        || item.parsedKey().relativeKey().equals("config/ca_private_key");
-  }
-
-  private static Difference overwriteDifference(List<FieldDiff> fields, List<Note> changes) {
+  static Difference overwriteDifference(List<FieldDiff> fields, List<Note> changes) {
     return Difference.ofFields(State.LOSES_VALUE, fields).withRemarks(State.LOSES_VALUE, changes);
   }
 

@@ -59,8 +59,9 @@ final class ItemWritePlanner {
         new RecordComparison(wanted.wanted(), wanted.current(), wanted.revertsCredentials());
     if (displacesKey(wanted)) {
       String name = freeName(wanted.current().orElseThrow());
-      records.keepCurrentAs(
-          name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
+      records =
+          records.withCurrentKeptAs(
+              name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
     Difference difference = records.difference();
     if (difference.state() != Difference.State.MISSING) {
