@@ -100,8 +100,7 @@ final class SnapshotComparer {
         && (scope.contains(parsedKey.mountPath()) || !scope.touches(parsedKey.mountPath()))) {
       // Only one snapshot has this mount, which is reported as a single change. So only count its
       // records, without decrypting or keeping them.
-      items.mountEntries.merge(
-          parsedKey.mountStoragePrefix(), form.isUserItem() ? 1L : 0L, Long::sum);
+      items.countMountEntry(parsedKey);
     } else if (inBoth && Arrays.equals(before.content(), after.content())) {
       countRoutineChange(ItemChangeCollector.UNCHANGED_REWRITES);
     } else {
@@ -139,7 +138,10 @@ final class SnapshotComparer {
           countRoutineChange(SECRET_IDS);
         }
       }
-      case KV_VERSION -> items.addVersion(parsedKey, added, inBoth);
+      case KV_VERSION -> {
+        Change.Kind inOneSnapshot = added ? Change.Kind.ADDED : Change.Kind.DELETED;
+        items.addVersion(parsedKey, inBoth ? Change.Kind.CHANGED : inOneSnapshot);
+      }
       case ENGINE_KEY -> {
         if (added) {
           countRoutineChange(ItemTable.BOOKKEEPING);

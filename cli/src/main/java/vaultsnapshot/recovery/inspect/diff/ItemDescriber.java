@@ -1,0 +1,146 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.inspect.diff.Change.Subject;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+
+/**
+ * Describes the change of one item, or counts it as routine work.
+ *
+ * @param names the names of entities and groups, by ID
+ * @param upgradedValues for each KV secret whose engine was upgraded to v2 between the snapshots,
+ *     the hash of its v2 value, by item ID
+ * @param mountEntries the number of entries in each mount that only one snapshot has, by storage
+ *     prefix
+ * @param enabledAgain the paths at which a mount was disabled, and another one enabled
+ */
+record ItemDescriber(
+    ComparedSnapshot before,
+    ComparedSnapshot after,
+    Consumer<String> routineChangeCounts,
+    SecretIdCounts secretIds,
+    Map<String, String> names,
+    Map<String, String> upgradedValues,
+    Map<String, Long> mountEntries,
+    Set<String> enabledAgain) {
+
+  /** Returns the item's change, or empty if it isn't worth listing. */
+  Optional<Change> describe(DifferingItem item, Scope scope) {
+    ItemPart part = item.leadingPart();
+    String path = scope.relativize(part.path());
+    if (!part.isMain()) {
+      // Only a secondary record of the item changed, such as the older versions of a transit key.
+      FieldChange data =
+          FieldChange.of(part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), true);
+      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, data));
+    }
+    Kind kind = item.kind();
+    if (part.type().form() == Form.TUNING && kind != Kind.CHANGED) {
+      return Optional.empty(); // The mount has its own change.
+    }
+    Optional<String> routineWork = routineWorkOf(part, kind);
+    if (routineWork.isPresent()) {
+      routineChangeCounts.accept(routineWork.get());
+      return Optional.empty();
+    }
+
+    ItemComparison comparison = compare(item);
+    List<FieldChange> fields = listedFields(part, kind, comparison);
+    Optional<Long> secretIdCount = secretIds.countFor(item);
+    boolean isOnlyRewritten =
+        kind == Kind.CHANGED && comparison.isSame() && secretIdCount.isEmpty();
+    if (isOnlyRewritten) {
+      routineChangeCounts.accept(ItemChangeCollector.UNCHANGED_REWRITES);
+      return Optional.empty();
+    }
+
+    Optional<Long> entries =
+        isMount(part) && kind != Kind.CHANGED
+            ? Optional.of(mountEntries.getOrDefault(part.id(), 0L))
+            : Optional.empty();
+    boolean isCreatedAgain =
+        comparison.isRecreated() || (isMount(part) && enabledAgain.contains(part.path()));
+    return Optional.of(
+        new Change(
+            kind,
+            path,
+            subject(part),
+            fields,
+            entries,
+            secretIdCount,
+            isCreatedAgain,
+            item.changedAt()));
+  }
+
+  /** Returns the category of routine work, if the server added or deleted the item by itself. */
+  private Optional<String> routineWorkOf(ItemPart part, Kind kind) {
+    boolean isDeletedMount = isMount(part) && kind == Kind.DELETED;
+    if (part.isCreatedByServer() && (kind == Kind.ADDED || isDeletedMount)) {
+      return Optional.of(isMount(part) ? ItemTable.BOOKKEEPING : "logins");
+    }
+    boolean wasTidied =
+        isRevocation(part) && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
+    return wasTidied ? Optional.of("certificates") : Optional.empty();
+  }
+
+  private List<FieldChange> listedFields(ItemPart part, Kind kind, ItemComparison comparison) {
+    if (isRevocation(part) && kind != Kind.CHANGED) {
+      return List.of(
+          FieldChange.of(kind == Kind.ADDED ? "revoked" : "no longer listed as revoked", false));
+    }
+    return comparison.fields().stream().map(this::withNames).toList();
+  }
+
+  private static boolean isMount(ItemPart part) {
+    return part.type().form() == Form.MOUNTS;
+  }
+
+  private static boolean isRevocation(ItemPart part) {
+    // Only a certificate's revocation record has this flag. The records of issued certificates are
+    // ignored as routine, so a change at a certificate's path is always about its revocation.
+    return part.type().isRecoveredOnlyByExactPath();
+  }
+
+  private static Subject subject(ItemPart part) {
+    return switch (part.type().form()) {
+      case MOUNTS ->
+          part.parsedKey().relativeKey().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
+      case UNKNOWN -> Subject.RECORD;
+      default -> Subject.ITEM;
+    };
+  }
+
+  private ItemComparison compare(DifferingItem item) {
+    if (item.isUpgraded()) {
+      String value = upgradedValues.get(item.leadingPart().id());
+      boolean isSame =
+          item.presentMainParts()
+              .flatMap(part -> Json.text(part.fields(), ItemPart.DATA).stream())
+              .anyMatch(hash -> hash.equals(value));
+      return new ItemComparison(
+          isSame ? List.of() : List.of(FieldChange.of(ItemPart.DATA, false)), false);
+    }
+    return item.compareFields(before, after);
+  }
+
+  private FieldChange withNames(FieldChange field) {
+    if (field.name().equals("aliases")) {
+      return field.withIdsAsNames(alias ->
+          before
+              .keyParser
+              .describeAlias(alias)
+              .orElseGet(() -> after.keyParser.describeAliasOrAccessor(alias)));
+    }
+    return field.withIdsAsNames(id -> names.getOrDefault(id, id));
+  }
+}

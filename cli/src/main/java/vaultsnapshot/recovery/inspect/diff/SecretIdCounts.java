@@ -1,0 +1,86 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+
+/**
+ * Counts the AppRole secret IDs that differ between two snapshots. A secret ID's record doesn't
+ * name its role, so a role is identified by the storage prefix of its secret IDs.
+ */
+final class SecretIdCounts {
+  private final ComparedSnapshot before;
+  private final ComparedSnapshot after;
+  private final Set<String> prefixesOfChangedRoles = new HashSet<>();
+  private final Map<String, Long> addedOrDeleted = new HashMap<>();
+  private final Map<String, Long> destroyed = new HashMap<>();
+  private final Set<String> rolePrefixesToSearch = new HashSet<>();
+
+  SecretIdCounts(ComparedSnapshot before, ComparedSnapshot after) {
+    this.before = before;
+    this.after = after;
+  }
+
+  void addChangedRole(String secretIdPrefix) {
+    prefixesOfChangedRoles.add(secretIdPrefix);
+  }
+
+  /**
+   * Counts an AppRole secret ID that only one snapshot has. A role's storage record sorts before
+   * its secret IDs, so it is already known whether the role has changed.
+   *
+   * @param side the snapshot that has the secret ID
+   * @return true if someone destroyed the secret ID; false if it is new, or may have expired or
+   *     been used up, which is routine
+   */
+  boolean countAndTestDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
+      throws IOException {
+    String prefix = parsedKey.secretIdPrefix();
+    boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);
+    if (hasRoleChanged) {
+      addedOrDeleted.merge(prefix, 1L, Long::sum);
+    }
+    // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
+    // within that second must not count as destroyed.
+    Instant secondSnapshot = after.takenAt.plusSeconds(1);
+    boolean wasDestroyed =
+        side.equals(before)
+            && before.parts(parsedKey).getFirst().isSecretIdSurelyValidAt(secondSnapshot);
+    if (wasDestroyed) {
+      destroyed.merge(prefix, 1L, Long::sum);
+      if (!hasRoleChanged) {
+        rolePrefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
+      }
+    }
+    return wasDestroyed;
+  }
+
+  /** Returns the prefixes of the destroyed secret IDs whose roles aren't among the changed ones. */
+  Set<String> prefixesWithoutRole() {
+    Set<String> prefixes = new HashSet<>(destroyed.keySet());
+    prefixes.removeAll(prefixesOfChangedRoles);
+    return prefixes;
+  }
+
+  /** Returns the storage prefixes that hold the roles of {@link #prefixesWithoutRole}. */
+  Set<String> rolePrefixesToSearch() {
+    return rolePrefixesToSearch;
+  }
+
+  /**
+   * Returns how many secret IDs were added or deleted with a role, or destroyed in one that stays.
+   */
+  Optional<Long> countFor(DifferingItem role) {
+    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyed : addedOrDeleted;
+    return role.presentMainParts()
+        .flatMap(part -> part.secretIdPrefix().stream())
+        .findFirst()
+        .map(counts::get);
+  }
+}
