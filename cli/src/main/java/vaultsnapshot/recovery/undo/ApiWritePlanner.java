@@ -35,19 +35,22 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  */
 final class ApiWritePlanner {
   private final SnapshotMounts fresh;
+  private final List<WantedWrite> all;
 
   /**
    * The settings that each KV engine will have when its secrets are written, by mount UUID. These
-   * are the reverted settings if the undo reverts them, and otherwise the current ones.
+   * are the reverted settings if the undo reverts them, and otherwise the current ones, which
+   * {@link #settingsOf} reads on first use.
    */
-  private final Map<String, JsonObject> engineSettings = new HashMap<>();
+  private final Map<String, JsonObject> settingsByEngine = new HashMap<>();
 
   ApiWritePlanner(SnapshotMounts fresh, List<WantedWrite> all) {
     this.fresh = fresh;
+    this.all = all;
     for (WantedWrite write : all) {
       if (write instanceof WantedWrite.Settings settings
           && settings.type().form() == RecordType.Form.KV_SETTINGS) {
-        engineSettings.put(settings.mount().uuid(), settings.wanted());
+        settingsByEngine.put(settings.mount().uuid(), settings.wanted());
       }
     }
   }
@@ -60,11 +63,15 @@ final class ApiWritePlanner {
             secret.settings(),
             settingsOf(secret.mount()));
     return PlannedWrite.simple(
-        secret, now.isPresent() ? update(secret, now.get(), limits) : recreation(secret, limits));
+        secret,
+        now.isPresent()
+            ? describeUpdate(secret, now.get(), limits)
+            : describeRecreation(secret, limits));
   }
 
   /** Describes the write of a secret that has no metadata now. */
-  private static Difference recreation(WantedWrite.KvSecret secret, KvVersionLimits limits) {
+  private static Difference describeRecreation(
+      WantedWrite.KvSecret secret, KvVersionLimits limits) {
     List<Note> remarks = new ArrayList<>();
     if (!secret.revertsValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
@@ -75,43 +82,58 @@ final class ApiWritePlanner {
   }
 
   /** Describes the write of a secret that exists, although its current version may be deleted. */
-  private Difference update(WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
+  private Difference describeUpdate(
+      WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    boolean isReadable = now.hash().isPresent();
     List<FieldDiff> settings =
         FieldDiffs.between(SecretState.FIELDS, now.settings(), secret.settings());
     List<FieldDiff> fields = new ArrayList<>();
-    if (secret.revertsValue() && isReadable) {
+    if (secret.revertsValue() && isReadable(now)) {
       fields.addAll(
           FieldDiffs.ofSecret(now.entryHashes(), secret.old().entryHashes(), Integer::equals));
     }
     fields.addAll(settings);
 
-    List<Note> remarks = new ArrayList<>(losses(secret, now, limits));
+    List<Note> remarks = new ArrayList<>(describeLosses(secret, now, limits));
     destroyedSource(secret).ifPresent(remarks::add);
-    if (!isReadable && fields.isEmpty() && now.version() == 0) {
+    if (!isReadable(now) && fields.isEmpty() && !hasVersions(now)) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
     limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
 
-    State state = secret.revertsValue() && !isReadable ? State.MISSING : State.DIFFERENT;
-    boolean keepsHistory =
-        settings.isEmpty()
-            && (now.version() == 0
-                ? !isReadable
-                : limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot())));
+    State state = secret.revertsValue() && !isReadable(now) ? State.MISSING : State.DIFFERENT;
+    boolean keepsHistory = settings.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
         .withFields(state, fields)
         .withEffectOnHistory(keepsHistory)
-        .withFormerVersion(formerVersion(secret, limits))
+        .withFormerVersion(formerVersion(secret, now, limits))
         .withLiveValuesHashed(List.of(now.hash(), now.settings()));
   }
 
+  /** Returns whether the secret has a current value that isn't deleted. */
+  private static boolean isReadable(SecretState secret) {
+    return secret.hash().isPresent();
+  }
+
+  /** Returns false for a KV v1 secret, and for KV v2 metadata to which no value was written yet. */
+  private static boolean hasVersions(SecretState secret) {
+    return secret.version() > 0;
+  }
+
+  /** Returns whether a new value surely leaves the current one, if any, in the secret's history. */
+  private boolean keepsCurrentValue(SecretState now, KvVersionLimits limits)
+      throws IOException, InterruptedException {
+    if (!hasVersions(now)) {
+      return !isReadable(now); // KV v1 overwrites the value.
+    }
+    return limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot()));
+  }
+
   /** Returns what the write does to the secret's current value and older versions. */
-  private static List<Note> losses(
+  private static List<Note> describeLosses(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits) {
-    boolean replacesValue = secret.revertsValue() && now.hash().isPresent();
-    boolean losesValue = replacesValue && (now.version() == 0 || limits.losesCurrentVersion());
+    boolean replacesValue = secret.revertsValue() && isReadable(now);
+    boolean losesValue = replacesValue && (!hasVersions(now) || limits.losesCurrentVersion());
     List<Note> losses = new ArrayList<>();
     if (replacesValue && now.hasDeletionTime() && !secret.old().hasDeletionTime()) {
       losses.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
@@ -120,7 +142,9 @@ final class ApiWritePlanner {
       losses.add(SideEffect.LOSES_VALUE.note());
     }
     limits.loweredLimitWarning(now.versionCount()).ifPresent(losses::add);
-    if (secret.revertsValue() && (now.versionCount() > 1 || !losesValue)) {
+    // If the lost value is the only version, the note above has already said everything.
+    boolean losesOnlyVersion = losesValue && now.versionCount() <= 1;
+    if (secret.revertsValue() && !losesOnlyVersion) {
       losses.addAll(
           limits.evictionNotes(
               now.version(),
@@ -136,38 +160,46 @@ final class ApiWritePlanner {
         : Optional.empty();
   }
 
-  private Optional<FormerVersion> formerVersion(WantedWrite.KvSecret secret, KvVersionLimits limits)
+  /** Returns the current version, if the user can still roll back to it after the write. */
+  private Optional<FormerVersion> formerVersion(
+      WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    Optional<SecretState> now =
-        secret.current().filter(state -> state.version() > 0 && state.hash().isPresent());
-    return secret.revertsValue()
-            && now.isPresent()
-            && limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot()))
-        ? Optional.of(
-            new FormerVersion(
-                secret.namespace(),
-                secret.mount().path().resolve(now.get().name()),
-                now.get().version(),
-                now.get().hasDeletionTime()))
-        : Optional.empty();
+    boolean replacesVersion = secret.revertsValue() && hasVersions(now) && isReadable(now);
+    if (!replacesVersion || !keepsCurrentValue(now, limits)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FormerVersion(
+            secret.namespace(),
+            secret.mount().path().resolve(now.name()),
+            now.version(),
+            now.hasDeletionTime()));
   }
 
-  Map<String, JsonObject> engineSettings() {
-    return engineSettings;
+  /** Returns the settings under which the secrets are written, by their engine's mount UUID. */
+  Map<String, JsonObject> engineSettings() throws IOException {
+    Map<String, JsonObject> settings = new HashMap<>();
+    for (WantedWrite write : all) {
+      if (write instanceof WantedWrite.KvSecret secret) {
+        settings.put(secret.mount().uuid(), settingsOf(secret.mount()));
+      }
+    }
+    return settings;
   }
 
   private JsonObject settingsOf(NamespacedMount engine) throws IOException {
-    if (!engineSettings.containsKey(engine.uuid())) {
-      engineSettings.put(
+    if (!settingsByEngine.containsKey(engine.uuid())) {
+      settingsByEngine.put(
           engine.uuid(),
           new KvSecrets(fresh.namespaceContaining(engine)).engineSettings(engine.entry()));
     }
-    return engineSettings.getOrDefault(engine.uuid(), Json.of());
+    return settingsByEngine.getOrDefault(engine.uuid(), Json.of());
   }
 
   static PlannedWrite plan(WantedWrite.Settings settings) {
     return PlannedWrite.simple(
-        settings, between(settings.type().fieldRules(), settings.current(), settings.wanted()));
+        settings,
+        describeFieldChanges(settings.type().fieldRules(), settings.current(), settings.wanted()));
   }
 
   static PlannedWrite plan(WantedWrite.Quota quota) {
@@ -176,13 +208,14 @@ final class ApiWritePlanner {
     Difference difference =
         quota
             .current()
-            .map(now -> between(rules, normalizedQuotaFields(now), old))
+            .map(now -> describeFieldChanges(rules, normalizedQuotaFields(now), old))
             .orElse(Difference.MISSING);
-    return PlannedWrite.simple(
-        quota,
-        difference.state() == State.SAME
-            ? Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()))
-            : difference);
+    if (difference.state() == State.SAME) {
+      // The merge wants a write although the fields match, so the quota applies to another mount
+      // than before the incident.
+      difference = Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()));
+    }
+    return PlannedWrite.simple(quota, difference);
   }
 
   static PlannedWrite plan(WantedWrite.FollowUp followUp) {
@@ -212,7 +245,8 @@ final class ApiWritePlanner {
     return fields;
   }
 
-  private static Difference between(FieldRules rules, JsonObject now, JsonObject wanted) {
+  private static Difference describeFieldChanges(
+      FieldRules rules, JsonObject now, JsonObject wanted) {
     return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
         .withLiveValuesHashed(
             rules.differingFields(now, wanted).stream()
