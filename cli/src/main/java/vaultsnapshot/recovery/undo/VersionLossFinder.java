@@ -33,6 +33,9 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * Finds the KV v2 secret versions that were scheduled for deletion or removed because the incident
  * lowered {@code delete_version_after} or {@code max_versions}. Vault applies both limits at each
  * write, so they also affect writes made after the incident.
+ *
+ * <p>Scheduled deletions are canceled. Versions that {@code max_versions} has removed can't be
+ * written back, so they are only reported.
  */
 final class VersionLossFinder {
 
@@ -40,6 +43,8 @@ final class VersionLossFinder {
   private final ThreeStates states;
   private final SnapshotMounts fresh;
   private final UndoSelection selection;
+  private final Instant incidentStart;
+  private final Instant now;
 
   /**
    * The IDs of the KV configurations and secrets whose version limits aren't reverted, because
@@ -47,10 +52,7 @@ final class VersionLossFinder {
    */
   private final Set<String> conflicts;
 
-  /**
-   * The settings of a KV engine or secret before the incident ({@code old}) and after it ({@code
-   * damaged}).
-   */
+  /** The settings of a KV engine or secret, before and after the incident. */
   private record Limits(JsonObject beforeIncident, JsonObject afterIncident) {
     static Limits unchanged(JsonObject settings) {
       return new Limits(settings, settings);
@@ -78,7 +80,7 @@ final class VersionLossFinder {
   /**
    * Creates a search for the affected versions.
    *
-   * @param records the result of the main merge, which shows the version limits that can't be
+   * @param mainMerge the result of the main merge, which shows the version limits that can't be
    *     reverted because of a conflict
    */
   VersionLossFinder(
@@ -86,13 +88,17 @@ final class VersionLossFinder {
       ThreeStates states,
       SnapshotMounts fresh,
       UndoSelection selection,
-      MergeResult records) {
+      MergeResult mainMerge)
+      throws IOException {
     this.older = older;
     this.states = states;
     this.fresh = fresh;
     this.selection = selection;
+    // Start one second early, because the snapshot's time is rounded to seconds.
+    this.incidentStart = older.snapshot().takenAt().minusSeconds(1);
+    this.now = fresh.snapshot().takenAt();
     this.conflicts =
-        records.unreverted().stream()
+        mainMerge.unreverted().stream()
             .filter(unrevertedChange ->
                 unrevertedChange.reason() == MergeSkipReason.EDITED_LATER
                     && unrevertedChange.details().stream()
@@ -102,26 +108,23 @@ final class VersionLossFinder {
   }
 
   MergeResult find() throws IOException {
-    Map<String, Map<String, Limits>> ofSecrets = findChangedSecrets();
+    Map<String, Map<String, Limits>> secretLimitsByEngine = findChangedSecrets();
     List<MergeResult> found = new ArrayList<>();
     for (NamespacedMount old : older.all()) {
-      Optional<KvMount> mount =
+      Optional<KvMount> storage =
           KvMount.of(old.entry(), older.namespaceContaining(old)).filter(KvMount::isVersioned);
       Optional<NamespacedMount> current = fresh.byUuid(old.uuid());
-      if (mount.isPresent() && current.isPresent()) {
-        Optional<Limits> ofEngine = findChangeOf(old, mount.get());
-        if (ofEngine.isPresent() || ofSecrets.containsKey(old.uuid())) {
-          JsonObject settings =
-              new KvSecrets(fresh.namespaceContaining(current.get()))
-                  .engineSettings(current.get().entry());
-          found.add(
-              search(
-                  old,
-                  current.get(),
-                  mount.get(),
-                  ofEngine.orElse(Limits.unchanged(settings)),
-                  ofSecrets.getOrDefault(old.uuid(), Map.of())));
-        }
+      if (storage.isEmpty() || current.isEmpty()) {
+        continue;
+      }
+      Optional<Limits> changedEngineLimits = findChangeOf(old, storage.get());
+      Map<String, Limits> secretLimits = secretLimitsByEngine.getOrDefault(old.uuid(), Map.of());
+      if (changedEngineLimits.isPresent() || !secretLimits.isEmpty()) {
+        JsonObject currentSettings =
+            new KvSecrets(fresh.namespaceContaining(current.get()))
+                .engineSettings(current.get().entry());
+        Limits engineLimits = changedEngineLimits.orElse(Limits.unchanged(currentSettings));
+        found.add(searchEngine(old, current.get(), storage.get(), engineLimits, secretLimits));
       }
     }
     return MergeResult.join(found.stream());
@@ -139,7 +142,7 @@ final class VersionLossFinder {
         .forEach((id, old) -> {
           FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().resolve(old.name());
           Optional.ofNullable(states.after.secrets().get(id))
-              .map(damaged -> new Limits(old.settings(), damaged.settings()))
+              .map(after -> new Limits(old.settings(), after.settings()))
               .filter(limits -> willBeReverted(limits, ItemRef.of(id, path)))
               .ifPresent(limits ->
                   found
@@ -168,76 +171,106 @@ final class VersionLossFinder {
     return limits.differ() && selection.wants(item) && !conflicts.contains(item.id());
   }
 
-  private MergeResult search(
+  /**
+   * Checks the current metadata of every secret in one engine.
+   *
+   * @param secretLimits the changed limits of single secrets, by name
+   */
+  private MergeResult searchEngine(
       NamespacedMount old,
       NamespacedMount current,
-      KvMount mount,
+      KvMount storage,
       Limits engine,
-      Map<String, Limits> secrets)
+      Map<String, Limits> secretLimits)
       throws IOException {
-    // Start one second early, because the snapshot's time is rounded to seconds.
-    Instant since = older.snapshot().takenAt().minusSeconds(1);
-    Instant now = fresh.snapshot().takenAt();
-    List<WantedWrite> kept = new ArrayList<>();
+    List<WantedWrite> cancellations = new ArrayList<>();
     Map<String, Gap> gaps = new HashMap<>();
     fresh
         .snapshot()
         .scan(
-            List.of(mount.listingStoragePrefix()),
+            List.of(storage.listingStoragePrefix()),
             (key, content) -> {
               KvMetadata secret = KvMetadata.read(key, content.read());
+              String name = secret.name();
               ItemRef item =
-                  ItemRef.of(
-                      older.storagePrefixOf(old) + secret.name(),
-                      old.path().resolve(secret.name()));
+                  ItemRef.of(older.storagePrefixOf(old) + name, old.path().resolve(name));
               if (selection.isExcludedOrUnwritable(item)) {
                 return;
               }
-              Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
-              // Saved plans ignore the engine's -1s, and another undelete in one of their secrets
-              // would outdate them.
-              Limits expiry =
-                  KvVersionLimits.disablesExpiry(engine.beforeIncident()) && hasValueToRevert(item)
-                      ? new Limits(new JsonObject(), engine.afterIncident())
-                      : engine;
-              // Ignore versions that are so old that they would also have expired under the
-              // delete_version_after from before the incident.
-              Instant oldest =
-                  KvVersionLimits.lifetime(own.beforeIncident(), expiry.beforeIncident())
-                      .map(now::minus)
-                      .filter(since::isBefore)
-                      .orElse(since);
-              shortenedLifetime(own, expiry)
-                  .map(lifetime ->
-                      secret.findScheduledDeletions(lifetime, notBeforeRunsWrite(item, oldest)))
-                  .filter(ends -> !ends.isEmpty())
-                  .ifPresent(ends ->
-                      kept.add(
-                          new WantedWrite.CancelDeletions(item, current, secret.name(), ends)));
-              long limit =
-                  KvVersionLimits.maxVersions(own.beforeIncident(), engine.beforeIncident());
-              long firstKept = Math.max(1, secret.currentVersion() - limit + 1);
-              if (KvVersionLimits.maxVersions(own.afterIncident(), engine.afterIncident()) < limit
-                  && firstKept < secret.oldestVersion()) {
-                gaps.put(key, new Gap(item, firstKept, secret.oldestVersion()));
+              Limits ofSecret =
+                  secretLimits.getOrDefault(name, Limits.unchanged(secret.settings()));
+              Map<Long, Instant> deletions =
+                  findDeletionsToCancel(
+                      item, secret, ofSecret, engineLimitsForExpiry(item, engine));
+              if (!deletions.isEmpty()) {
+                cancellations.add(new WantedWrite.CancelDeletions(item, current, name, deletions));
               }
+              findGap(item, secret, ofSecret, engine).ifPresent(gap -> gaps.put(key, gap));
             });
-    return new MergeResult(kept, findInFirstSnapshot(gaps));
+    return new MergeResult(cancellations, reportVersionsInOlderSnapshot(gaps));
+  }
+
+  /**
+   * Returns the engine's limits by which a secret's expiry is judged. An engine's {@code
+   * delete_version_after=-1s} turns off its secrets' own expiry too. For a secret whose value is
+   * reverted, that old setting is ignored: saved plans ignore it too, and would count as outdated
+   * if the secret gained another write.
+   */
+  private Limits engineLimitsForExpiry(ItemRef item, Limits engine) {
+    if (KvVersionLimits.disablesExpiry(engine.beforeIncident()) && hasValueToRevert(item)) {
+      return new Limits(new JsonObject(), engine.afterIncident());
+    }
+    return engine;
+  }
+
+  /** Returns the deletion times that the incident's shorter lifetime has set, by version. */
+  private Map<Long, Instant> findDeletionsToCancel(
+      ItemRef item, KvMetadata secret, Limits ofSecret, Limits engine) {
+    Optional<Duration> oldLifetime =
+        KvVersionLimits.lifetime(ofSecret.beforeIncident(), engine.beforeIncident());
+    Optional<Duration> shorterLifetime =
+        KvVersionLimits.lifetime(ofSecret.afterIncident(), engine.afterIncident())
+            .filter(lifetime -> oldLifetime.isEmpty() || lifetime.compareTo(oldLifetime.get()) < 0);
+    if (shorterLifetime.isEmpty()) {
+      return Map.of();
+    }
+
+    // Ignore versions that are so old that they would also have expired under the old lifetime.
+    Instant writtenSince =
+        oldLifetime.map(now::minus).filter(incidentStart::isBefore).orElse(incidentStart);
+    return secret.findScheduledDeletions(
+        shorterLifetime.get(), notBeforeRunsWrite(item, writtenSince));
+  }
+
+  /**
+   * Returns the versions that a lowered {@code max_versions} has removed. For example, if the limit
+   * went from 10 to 2, a secret at version 12 has lost the versions 3 to 10.
+   */
+  private static Optional<Gap> findGap(
+      ItemRef item, KvMetadata secret, Limits ofSecret, Limits engine) {
+    long oldLimit = KvVersionLimits.maxVersions(ofSecret.beforeIncident(), engine.beforeIncident());
+    long newLimit = KvVersionLimits.maxVersions(ofSecret.afterIncident(), engine.afterIncident());
+    long oldestUnderOldLimit = Math.max(1, secret.currentVersion() - oldLimit + 1);
+    if (newLimit < oldLimit && oldestUnderOldLimit < secret.oldestVersion()) {
+      return Optional.of(new Gap(item, oldestUnderOldLimit, secret.oldestVersion()));
+    }
+    return Optional.empty();
   }
 
   private boolean hasValueToRevert(ItemRef item) {
     SecretState old = states.before.secrets().get(item.id());
-    SecretState damaged = states.after.secrets().get(item.id());
+    SecretState after = states.after.secrets().get(item.id());
     return selection.wants(item)
         && old != null
-        && damaged != null
+        && after != null
         && old.hash().isPresent()
-        && !old.hash().equals(damaged.hash());
+        && !old.hash().equals(after.hash());
   }
 
   /**
-   * Returns {@code time}, or the time at which the reverted run wrote this secret if that is later.
-   * Reverting a run must never undelete the version that the run wrote.
+   * Returns {@code time}, unless the incident is an earlier {@code recover} or {@code undo} that
+   * wrote this secret later. Then it returns the time of that write, so that the version which is
+   * being reverted isn't undeleted.
    */
   private Instant notBeforeRunsWrite(ItemRef item, Instant time) {
     return Optional.ofNullable(states.after.secrets().get(item.id()))
@@ -250,19 +283,13 @@ final class VersionLossFinder {
         .orElse(time);
   }
 
-  private static Optional<Duration> shortenedLifetime(Limits own, Limits engine) {
-    Optional<Duration> old =
-        KvVersionLimits.lifetime(own.beforeIncident(), engine.beforeIncident());
-    return KvVersionLimits.lifetime(own.afterIncident(), engine.afterIncident())
-        .filter(damaged -> old.isEmpty() || damaged.compareTo(old.get()) < 0);
-  }
-
   /**
    * Reports the removed versions that are still readable in the snapshot from before the incident.
    *
    * @param gaps the ranges of removed versions, by the storage key of each secret's metadata
    */
-  private List<UnrevertedChange> findInFirstSnapshot(Map<String, Gap> gaps) throws IOException {
+  private List<UnrevertedChange> reportVersionsInOlderSnapshot(Map<String, Gap> gaps)
+      throws IOException {
     List<UnrevertedChange> removed = new ArrayList<>();
     older
         .snapshot()
