@@ -15,7 +15,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.undo.RevertRules;
+import vaultsnapshot.recovery.undo.UndoLimits;
 
 /** What the {@code undo} command that reverts a run selects. */
 public record RevertSelection(String namespace, List<PlannedChange> changes) {
@@ -35,11 +35,11 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   List<String> mountsBlockingUndo() {
-    return words(RevertRules::movesMountAside);
+    return words(UndoLimits::movesMountAside);
   }
 
   List<String> namesBlockingUndo() {
-    return words(RevertRules::takesAnotherItemsName);
+    return words(UndoLimits::takesAnotherItemsName);
   }
 
   private List<String> words(Predicate<PlannedChange> isWanted) {
@@ -67,8 +67,8 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new SuggestedUndo(
             before.toString(),
             after.map(Path::toString),
-            typeable(RevertRules::needsExactPath),
-            typeable(change -> after.isPresent() && RevertRules.needsOldCredentials(change)),
+            typeable(UndoLimits::needsExactPath),
+            typeable(change -> after.isPresent() && UndoLimits.needsOldCredentials(change)),
             /* exact= */ false,
             Exclusions.NONE,
             /* hasPathFile= */ true)
