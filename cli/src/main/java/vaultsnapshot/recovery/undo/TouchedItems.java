@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.SecretState;
@@ -22,7 +21,6 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
@@ -34,40 +32,33 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Collects the items that an incident changed or deleted, and reads that same set of items from
  * each of the three snapshots that are merged.
+ *
+ * <p>A read covers only the items that were added before it. So add the items first, and then call
+ * {@link #readFrom} and {@link #readSecrets} for each snapshot. Whoever adds more items later must
+ * read the older snapshot again.
  */
 final class TouchedItems {
   /**
    * The records that the merge compares as an {@link ItemPart}, and never copies from the snapshot.
    */
-  private static final Set<Form> PARTS =
+  private static final Set<Form> ONLY_COMPARED =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
   private final SnapshotMounts older;
   private final StorageKeyParser olderNames;
 
+  private final TouchedStoredItems storedItems = new TouchedStoredItems();
+
   /**
-   * The IDs of the changed items that have their own storage records, such as roles and policies.
-   * KV secrets, entities and groups are tracked separately.
+   * The storage keys of the changed records that are only compared, such as {@link #ONLY_COMPARED}.
    */
-  private final Set<String> itemIds = new HashSet<>();
-
-  /** The storage keys at which those items' changes were found. */
-  private final Set<String> itemKeys = new HashSet<>();
-
-  /** The storage prefixes to scan for those items. */
-  private final Set<String> itemPrefixes = new HashSet<>();
-
-  /** The storage keys of the changed records that are only compared, such as {@link #PARTS}. */
-  private final Set<String> partKeys = new HashSet<>();
+  private final Set<String> onlyComparedKeys = new HashSet<>();
 
   private final Set<String> auditDevicePrefixes = new HashSet<>();
   private final Set<String> identityPrefixes = new HashSet<>();
-  private boolean hasQuotas;
 
   /** What the incident left in each mount that took a deleted mount's path, by UUID. */
   private final Map<String, MountContents> successorMounts = new HashMap<>();
-
-  private final Set<String> policyPrefixes = new HashSet<>();
 
   /**
    * The changed KV secrets, by their engine's storage prefix and then by name. Each value
@@ -90,8 +81,7 @@ final class TouchedItems {
    * the quota has the same fields but applies to a different mount.
    */
   void addQuotas() {
-    hasQuotas = true;
-    itemPrefixes.add("sys/" + Quotas.PREFIX);
+    storedItems.addAllQuotas();
   }
 
   /**
@@ -118,14 +108,14 @@ final class TouchedItems {
   void addPolicies() {
     for (NamespacedMount mount : older.all()) {
       if (mount.entry().typeWithoutNsPrefix().equals("system")) {
-        policyPrefixes.add(older.storagePrefixOf(mount) + "policy/");
+        storedItems.addAllPoliciesIn(older.storagePrefixOf(mount) + "policy/");
       }
     }
-    itemPrefixes.addAll(policyPrefixes);
   }
 
   /**
    * Remembers the contents of the mounts that replace deleted ones, to notice later work in them.
+   * Call this after reading the two past states: only later reads compare the contents.
    *
    * @param after the snapshot from after the incident
    */
@@ -156,39 +146,31 @@ final class TouchedItems {
             .toList();
   }
 
+  /** Adds the item that a changed record belongs to. Each kind of item is read in its own way. */
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
     Form form = parsedKey.type().form();
     if (form == Form.IDENTITIES) {
+      // A namespace's entities and groups are always read together.
       identityPrefixes.add(parsedKey.mountStoragePrefix());
     } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
-      // A secret has one ID: its engine's storage prefix, followed by its name.
-      String name = ids.iterator().next().substring(parsedKey.mountStoragePrefix().length());
-      secrets
-          .computeIfAbsent(parsedKey.mountStoragePrefix(), _ -> new HashMap<>())
-          .put(name, parsedKey);
-    } else if (olderNames.isRecoverable(parsedKey) && !PARTS.contains(form)) {
-      itemIds.addAll(ids);
-      itemKeys.add(parsedKey.storageKey());
-      itemPrefixes.add(prefixToScan(parsedKey));
+      // These are the forms of secrets in KV v2 and KV v1.
+      addSecret(parsedKey, ids.iterator().next());
+    } else if (olderNames.isRecoverable(parsedKey) && !ONLY_COMPARED.contains(form)) {
+      storedItems.add(parsedKey, ids);
     } else if (form == Form.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
       auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
-    } else if (form != Form.MOUNTS) {
-      partKeys.add(parsedKey.storageKey());
+    } else if (form != Form.MOUNTS) { // All mounts are read anyway.
+      onlyComparedKeys.add(parsedKey.storageKey());
     }
   }
 
-  /**
-   * Returns the mount's storage prefix, or in {@code sys/}, which can hold millions of tokens and
-   * leases, a longer one such as {@code sys/policy}.
-   */
-  private static String prefixToScan(ParsedStorageKey parsedKey) {
-    if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
-      return parsedKey.storagePrefix();
-    }
-    String firstWord = parsedKey.relativeKey().split("[/_]", 2)[0];
-    return parsedKey.storagePrefix() + firstWord;
+  private void addSecret(ParsedStorageKey parsedKey, String id) {
+    // A secret's ID is its engine's storage prefix, followed by its name.
+    String enginePrefix = parsedKey.mountStoragePrefix();
+    String name = id.substring(enginePrefix.length());
+    secrets.computeIfAbsent(enginePrefix, _ -> new HashMap<>()).put(name, parsedKey);
   }
 
   /**
@@ -209,13 +191,17 @@ final class TouchedItems {
     return states;
   }
 
-  /** Reads a snapshot's mounts, namespaces and changed items, except for KV secrets. */
+  /**
+   * Reads a snapshot's mounts, namespaces and changed items, except for KV secrets.
+   *
+   * @param quotaPaths the path that each quota limits, as the running server reports it. Empty for
+   *     a past state
+   */
   ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
       throws IOException {
     OpenSnapshot snapshot = mounts.snapshot();
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Map<String, MountState> mounted = new LinkedHashMap<>();
-
     Map<String, IdentityStore> identities = new HashMap<>();
     for (NamespacedMount mount : mounts.all()) {
       String prefix = mounts.storagePrefixOf(mount);
@@ -235,44 +221,22 @@ final class TouchedItems {
     return new ClusterState(
         mounted,
         namespaces,
-        readItems(snapshot, keyParser),
-        readParts(snapshot, keyParser),
-        Map.of(),
+        storedItems.read(snapshot, keyParser),
+        readOnlyComparedItems(snapshot, keyParser),
+        /* secrets= */ Map.of(),
         identities,
         quotaPaths);
   }
 
-  private Map<String, StoredItem> readItems(OpenSnapshot snapshot, StorageKeyParser keyParser)
-      throws IOException {
-    Map<String, StoredItem> found =
-        StoredItem.find(snapshot, keyParser, itemPrefixes, this::isNeededForMerge);
-    found.values().removeIf(item -> item.mainPart().isEmpty());
-    return found;
-  }
-
-  /**
-   * Returns whether to read a storage record for the merge. Besides the records of changed items,
-   * this includes all items that are stored under their ID, because a recreated one has a new
-   * storage key, and all PKI issuers and their private keys, because a CA needs its key.
-   */
-  private boolean isNeededForMerge(String path, ParsedStorageKey parsedKey) {
-    return itemKeys.contains(parsedKey.storageKey())
-        || parsedKey.type().form().isStoredById()
-        || CaRecords.mustBeLoaded(parsedKey)
-        || (hasQuotas && parsedKey.isQuota())
-        || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith)
-        || itemIds.contains(parsedKey.itemId(path.substring(parsedKey.path().length())));
-  }
-
-  private Map<String, ItemPart> readParts(OpenSnapshot snapshot, StorageKeyParser keyParser)
-      throws IOException {
+  private Map<String, ItemPart> readOnlyComparedItems(
+      OpenSnapshot snapshot, StorageKeyParser keyParser) throws IOException {
     Map<String, ItemPart> parts = new HashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        Stream.concat(partKeys.stream(), auditDevicePrefixes.stream()).toList(),
+        Stream.concat(onlyComparedKeys.stream(), auditDevicePrefixes.stream()).toList(),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (partKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
+          if (onlyComparedKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
             RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> parts.put(part.id(), part));
           }
