@@ -66,6 +66,30 @@ public final class UndoPlanner {
     MergeResult merge(UndoSelection selection) throws IOException, InterruptedException;
   }
 
+  private enum Route {
+    API,
+    PAUSE,
+    /**
+     * The write has storage records for a pause, but {@link RoleWrites} makes it through the API.
+     */
+    API_INSTEAD_OF_PAUSE
+  }
+
+  /**
+   * The final choice between the API and a pause, for all writes.
+   *
+   * @param rolesInsteadOfPause API writes that replace the whole pause, which is then empty
+   */
+  private record Routing(
+      List<PlannedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
+    Route routeOf(PlannedWrite write) {
+      if (write.pauseContent().isEmpty()) {
+        return Route.API;
+      }
+      return rolesInsteadOfPause.isEmpty() ? Route.PAUSE : Route.API_INSTEAD_OF_PAUSE;
+    }
+  }
+
   /**
    * Creates a planner for one undo.
    *
@@ -108,7 +132,8 @@ public final class UndoPlanner {
       ReferenceCheck.Result references = checkReferences(writes, ids);
       Map<String, Skip> refusals = findRefusals(writes, references);
       if (refusals.isEmpty()) {
-        return assemble(writes, api, references, leftOut(refusedById.values(), merge, added));
+        List<Skip> leftOut = leftOut(refusedById.values(), merge, added);
+        return assemble(chooseRoutes(writes), api, references, leftOut);
       }
       refusals.forEach(refusedById::putIfAbsent);
     }
@@ -127,24 +152,31 @@ public final class UndoPlanner {
     return skipped;
   }
 
-  private WritePlan assemble(
-      List<PlannedWrite> routed,
-      ApiWritePlanner api,
-      ReferenceCheck.Result references,
-      List<Skip> leftOut)
-      throws IOException, InterruptedException {
+  /**
+   * Avoids the pause if the API can write all of its content exactly. If the undo pauses anyway, it
+   * also moves policies, entities and groups into the pause, which applies them atomically.
+   */
+  private Routing chooseRoutes(List<PlannedWrite> routed) throws IOException, InterruptedException {
     RoleWrites roles = findRoleWritesInsteadOfPause(routed);
-    boolean pauses =
-        roles.isEmpty() && routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
-    List<PlannedWrite> writes =
-        pauses && cluster.canWriteAccessItemsInPause(older.snapshot())
-            ? router().withAccessInPause(routed)
-            : routed;
-    PauseContent pause =
-        roles.isEmpty()
-            ? PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList())
-            : PauseContent.NOTHING;
+    if (!roles.isEmpty()) {
+      return new Routing(routed, PauseContent.NOTHING, roles);
+    }
 
+    boolean pauses = routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
+    List<PlannedWrite> writes = routed;
+    if (pauses && cluster.canWriteAccessItemsInPause(older.snapshot())) {
+      writes = router().withAccessInPause(routed);
+    }
+    PauseContent pause =
+        PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList());
+    return new Routing(writes, pause, RoleWrites.NONE);
+  }
+
+  private WritePlan assemble(
+      Routing routing, ApiWritePlanner api, ReferenceCheck.Result references, List<Skip> leftOut)
+      throws IOException, InterruptedException {
+    List<PlannedWrite> writes = routing.writes();
+    PauseContent pause = routing.pause();
     List<Skip> skipped = new ArrayList<>(leftOut);
     if (!writes.isEmpty()) {
       skipped.addAll(findObstacles(writes, pause));
@@ -152,14 +184,15 @@ public final class UndoPlanner {
     skipped.addAll(findDeadReferences(writes, references));
 
     Task<DataApi> activeNode = cluster.activeNode();
-    return new WritePlan(
-            steps(writes, pause, roles, api, activeNode),
+    WritePlan plan =
+        new WritePlan(
+            steps(routing, api, activeNode),
             pause,
             skipped,
             PlanNotice.ofWholeMounts(pause.mounts()),
-            0,
-            () -> activeNode.run().ping())
-        .orderedFor(new LiveOperatorRights(DataApi.of(cluster.session(), ""), older));
+            /* unchanged= */ 0,
+            /* ping= */ () -> activeNode.run().ping());
+    return plan.orderedFor(new LiveOperatorRights(DataApi.of(cluster.session(), ""), older));
   }
 
   /** Returns the API writes that make the pause unnecessary, or {@link RoleWrites#NONE}. */
@@ -168,12 +201,12 @@ public final class UndoPlanner {
     if (writesRolesInPause) {
       return RoleWrites.NONE;
     }
-    Map<FullPath, Difference> others = new HashMap<>();
+    Map<FullPath, Difference> otherApiChanges = new HashMap<>();
     writes.stream()
         .filter(write ->
             write.pauseContent().isEmpty() && !(write.wanted() instanceof WantedWrite.KvSecret))
-        .forEach(write -> others.put(write.path(), write.difference()));
-    return RoleWrites.insteadOf(pauseParts(writes), cluster, older, others);
+        .forEach(write -> otherApiChanges.put(write.path(), write.difference()));
+    return RoleWrites.insteadOf(pauseParts(writes), cluster, older, otherApiChanges);
   }
 
   private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
@@ -186,40 +219,22 @@ public final class UndoPlanner {
                 (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
-  private List<WriteStep> steps(
-      List<PlannedWrite> writes,
-      PauseContent pause,
-      RoleWrites roles,
-      ApiWritePlanner api,
-      Task<DataApi> activeNode)
+  private List<WriteStep> steps(Routing routing, ApiWritePlanner api, Task<DataApi> activeNode)
       throws IOException, InterruptedException {
-    Map<FullPath, AccessChange> access =
-        AccessChanges.of(
-            writes.stream().map(PlannedWrite::path).toList(),
-            List.of(older, cluster.mounts()),
-            namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
-            pause.secretIdsFrom(older));
+    Map<FullPath, AccessChange> access = findAccessChanges(routing);
     List<WriteStep> steps = new ArrayList<>();
     List<ListedWrite<WantedWrite>> inPause = new ArrayList<>();
     List<ListedWrite<WantedWrite>> throughApi = new ArrayList<>();
-    for (PlannedWrite write : writes) {
-      boolean hasRecords = !write.pauseContent().isEmpty();
-      PlannedChange change =
-          write
-              .difference()
-              .withWrittenPaths(List.of(currentPath(write.wanted())))
-              .asChange(
-                  write.path(),
-                  Optional.ofNullable(access.get(write.path())),
-                  hasRecords && roles.isEmpty())
-              .withNotes(movedMount(write.wanted()))
-              .withMovedContents(write.movedMountHash());
-      if (hasRecords && !roles.isEmpty()) {
-        steps.addAll(roles.steps(change));
-      } else {
-        (hasRecords ? inPause : throughApi).add(new ListedWrite<>(write.wanted(), change));
+    for (PlannedWrite write : routing.writes()) {
+      Route route = routing.routeOf(write);
+      PlannedChange change = describe(write, route, Optional.ofNullable(access.get(write.path())));
+      switch (route) {
+        case API -> throughApi.add(new ListedWrite<>(write.wanted(), change));
+        case PAUSE -> inPause.add(new ListedWrite<>(write.wanted(), change));
+        case API_INSTEAD_OF_PAUSE -> steps.addAll(routing.rolesInsteadOfPause().steps(change));
       }
     }
+
     if (!inPause.isEmpty()) {
       steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
     }
@@ -227,12 +242,34 @@ public final class UndoPlanner {
         new UndoSteps(throughApi, older, states.now, cluster, activeNode)
             .build(api.engineSettings()));
     steps.addAll(
-        new MountMoves(activeNode, cluster, pause)
+        new MountMoves(activeNode, cluster, routing.pause())
             .steps(Stream.concat(throughApi.stream(), inPause.stream()).toList()));
     return steps;
   }
 
-  /** The plan lists an item under its old path, although it may have been renamed or moved. */
+  private Map<FullPath, AccessChange> findAccessChanges(Routing routing)
+      throws IOException, InterruptedException {
+    return AccessChanges.of(
+        routing.writes().stream().map(PlannedWrite::path).toList(),
+        List.of(older, cluster.mounts()),
+        namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
+        routing.pause().secretIdsFrom(older));
+  }
+
+  /** Returns the plan's entry for a write. */
+  private PlannedChange describe(PlannedWrite write, Route route, Optional<AccessChange> access) {
+    return write
+        .difference()
+        .withWrittenPaths(List.of(currentPath(write.wanted())))
+        .asChange(write.path(), access, /* pause= */ route == Route.PAUSE)
+        .withNotes(movedMount(write.wanted()))
+        .withMovedContents(write.movedMountHash());
+  }
+
+  /**
+   * Returns the path that a write goes to. The plan lists the item under its old path, although it
+   * may have been renamed or moved.
+   */
   private FullPath currentPath(WantedWrite write) {
     return switch (write) {
       case WantedWrite.Move move -> move.current().path();
@@ -277,22 +314,23 @@ public final class UndoPlanner {
   private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     List<IdentityChange> identities = new ArrayList<>();
-    Set<String> replaced = new HashSet<>();
-    Set<String> revoking = new HashSet<>();
+    Set<String> replacedPaths = new HashSet<>();
+    Set<String> mountsLosingTokens = new HashSet<>();
     for (PlannedWrite write : writes) {
       switch (write.wanted()) {
-        case WantedWrite.EntityOrGroup each -> identities.add(each.asChange(""));
+        case WantedWrite.EntityOrGroup each -> identities.add(each.asChange(/* shownPath= */ ""));
         case WantedWrite.Item item when item.current().isPresent() ->
-            replaced.add(write.path().text());
-        case WantedWrite.Move move -> revoking.add(move.current().uuid());
+            replacedPaths.add(write.path().text());
+        case WantedWrite.Move move -> mountsLosingTokens.add(move.current().uuid());
         case WantedWrite.WholeMount mount ->
-            mount.successor().ifPresent(successor -> revoking.add(successor.uuid()));
+            mount.successor().ifPresent(successor -> mountsLosingTokens.add(successor.uuid()));
         default -> {}
       }
     }
     OperatorTokenCheck token =
-        new OperatorTokenCheck(cluster, identities, method -> revoking.contains(method.uuid()));
-    return Obstacles.find(older, cluster, pause, token, replaced::contains);
+        new OperatorTokenCheck(
+            cluster, identities, method -> mountsLosingTokens.contains(method.uuid()));
+    return Obstacles.find(older, cluster, pause, token, replacedPaths::contains);
   }
 
   /**
@@ -350,8 +388,9 @@ public final class UndoPlanner {
   }
 
   /**
-   * Returns why the mounts in this content can't return to their paths. When an earlier run is
-   * reverted, a mount that it recovered stays in place, and must not block the other writes.
+   * Returns why the mounts in this content can't return to their paths. If the incident is an
+   * earlier {@code recover} or {@code undo}, a mount that it recovered stays in place. Only the
+   * write that needs this path is refused, so that the others go ahead.
    */
   private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
