@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.write;
 
 import com.google.gson.JsonObject;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,26 +47,38 @@ public final class IdentityDifferences {
    */
   public Difference of(WantedWrite.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
-      Identity removed = write.current().orElseThrow();
-      return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
-          .withRemarks(State.LOSES_VALUE, lostPolicies(removed, write))
-          .withMark(Difference.Mark.DELETES)
-          .withLiveValuesHashed(removed.id(), removed.settings());
+      return describeRemoval(write, write.current().orElseThrow());
     }
-    List<FieldDiff> fields = changesOf(write).stream().map(FieldDiffs::of).toList();
     if (write.current().isEmpty()) {
-      return Difference.MISSING
-          .withFields(State.MISSING, fields)
-          .withRemarks(
-              State.MISSING,
-              write.wanted().get().isDisabled()
-                  ? List.of(SideEffect.RECREATED_DISABLED.note())
-                  : List.of());
+      return describeRecreation(write, write.wanted().get());
     }
+    return describeUpdate(write, write.current().get());
+  }
+
+  private Difference describeRemoval(WantedWrite.EntityOrGroup write, Identity removed) {
+    return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
+        .withRemarks(State.LOSES_VALUE, lostPolicies(removed, write))
+        .withMark(Difference.Mark.DELETES)
+        .withLiveValuesHashed(removed.id(), removed.settings());
+  }
+
+  private Difference describeRecreation(WantedWrite.EntityOrGroup write, Identity wanted) {
+    List<Note> remarks =
+        wanted.isDisabled() ? List.of(SideEffect.RECREATED_DISABLED.note()) : List.of();
+    return Difference.MISSING
+        .withFields(State.MISSING, fieldDiffsOf(write))
+        .withRemarks(State.MISSING, remarks);
+  }
+
+  /**
+   * Describes an edit, which always loses a value, because Vault keeps no history of identities.
+   */
+  private Difference describeUpdate(WantedWrite.EntityOrGroup write, Identity current) {
+    List<FieldDiff> fields = fieldDiffsOf(write);
     // Record the current values of only the changed sensitive fields, so that a saved plan detects
     // later edits to them. Leave out the members: logins change the members of external groups at
     // any time, and the plan already shows every membership that is written.
-    JsonObject replaced = write.current().get().fields();
+    JsonObject replaced = current.fields();
     replaced
         .keySet()
         .retainAll(
@@ -77,7 +90,11 @@ public final class IdentityDifferences {
         .withRemarks(
             State.LOSES_VALUE,
             write.revertsMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
-        .withLiveValuesHashed(write.current().get().id(), replaced);
+        .withLiveValuesHashed(current.id(), replaced);
+  }
+
+  private List<FieldDiff> fieldDiffsOf(WantedWrite.EntityOrGroup write) {
+    return changesOf(write).stream().map(FieldDiffs::of).toList();
   }
 
   /**
@@ -85,35 +102,44 @@ public final class IdentityDifferences {
    * changes the group's alias.
    */
   public List<Note> ofAliasMembers(WantedWrite.EntityOrGroup write) {
-    if (write
-        .wanted()
-        .filter(group -> group.kind() == Identity.Kind.EXTERNAL_GROUP)
-        .filter(group ->
-            !write.current().map(Identity::loginKeys).equals(Optional.of(group.loginKeys())))
-        .isEmpty()) {
+    if (!changesAliasOfExternalGroup(write)) {
       return List.of();
     }
     IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
-    Set<String> before = write.current().map(now::memberNames).orElse(Set.of());
-    Identity wanted = now.withCurrentMembers(write.wanted().get());
-    Set<String> after = now.memberNames(wanted);
-    Set<String> recoveredMountUuids =
+    Set<String> currentMembers = write.current().map(now::memberNames).orElse(Set.of());
+    Identity wanted = now.withCurrentMembers(write.wanted().orElseThrow());
+    Set<String> futureMembers = now.memberNames(wanted);
+    Set<String> membersBeforeIncident =
         states
             .before
             .identitiesIn(write.mount().storagePrefix())
             .get(wanted.id())
             .map(old -> now.commonMemberNames(wanted, old))
             .orElse(Set.of());
-    List<String> gained = after.stream().filter(name -> !before.contains(name)).toList();
+
+    List<String> joining = except(futureMembers, currentMembers);
+    List<String> returning = joining.stream().filter(membersBeforeIncident::contains).toList();
     return Stream.of(
-            SideEffect.GAINS_ALIAS_MEMBERS.noteIfAny(
-                gained.stream().filter(name -> !recoveredMountUuids.contains(name)).toList()),
-            SideEffect.REGAINS_ALIAS_MEMBERS.noteIfAny(
-                gained.stream().filter(recoveredMountUuids::contains).toList()),
-            SideEffect.LOSES_ALIAS_MEMBERS.noteIfAny(
-                before.stream().filter(name -> !after.contains(name)).toList()))
+            SideEffect.GAINS_ALIAS_MEMBERS.noteIfAny(except(joining, membersBeforeIncident)),
+            SideEffect.REGAINS_ALIAS_MEMBERS.noteIfAny(returning),
+            SideEffect.LOSES_ALIAS_MEMBERS.noteIfAny(except(currentMembers, futureMembers)))
         .flatMap(List::stream)
         .toList();
+  }
+
+  /** Returns whether the write recreates an external group, or gives it another alias. */
+  private static boolean changesAliasOfExternalGroup(WantedWrite.EntityOrGroup write) {
+    Optional<Identity> group =
+        write.wanted().filter(wanted -> wanted.kind() == Identity.Kind.EXTERNAL_GROUP);
+    if (group.isEmpty()) {
+      return false;
+    }
+    return write.current().isEmpty()
+        || !write.current().get().loginKeys().equals(group.get().loginKeys());
+  }
+
+  private static List<String> except(Collection<String> names, Set<String> others) {
+    return names.stream().filter(name -> !others.contains(name)).toList();
   }
 
   /**
@@ -123,16 +149,16 @@ public final class IdentityDifferences {
    */
   public Optional<List<FieldDiff>> ofReplacement(
       WantedWrite.EntityOrGroup write, IdentityStore afterwards) {
-    Optional<Identity> original = afterwards.get(write.item().id());
-    if (write.current().isPresent() || original.isEmpty()) {
+    Optional<Identity> recreated = afterwards.get(write.item().id());
+    if (write.current().isPresent() || recreated.isEmpty()) {
       return Optional.empty();
     }
     IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
-    return now.namesakeOf(original.get())
+    return now.namesakeOf(recreated.get())
         .filter(current -> afterwards.get(current.id()).isEmpty())
         .map(current ->
             new IdentityReplacement(now, afterwards)
-                .compare(current, original.get(), this::describeAlias));
+                .compare(current, recreated.get(), this::describeAlias));
   }
 
   private List<Note> lostPolicies(Identity removed, WantedWrite.EntityOrGroup write) {
@@ -161,18 +187,23 @@ public final class IdentityDifferences {
     if (write.wanted().isEmpty()) {
       return List.of();
     }
-    Identity old = write.wanted().get();
-    JsonObject settingsWithoutPolicies = old.settings();
-    settingsWithoutPolicies.remove("policies");
-    Identity now =
-        write
-            .current()
-            .orElseGet(() -> old.withoutLinks().withSettings(settingsWithoutPolicies, old));
-    return old.compareWithLater(now).nonCredentialChanges().stream()
+    Identity wanted = write.wanted().get();
+    Identity current = write.current().orElseGet(() -> withoutPoliciesAndLinks(wanted));
+    return wanted.compareWithLater(current).nonCredentialChanges().stream()
         .map(field ->
             field.withIdsAsNames(
                 field.name().equals("aliases") ? this::describeAlias : id -> nameOf(write, id)))
         .toList();
+  }
+
+  /**
+   * Returns the stand-in with which a recreated entity or group is compared, so that the plan lists
+   * its policies, memberships and aliases, but not its name or metadata.
+   */
+  private static Identity withoutPoliciesAndLinks(Identity identity) {
+    JsonObject settings = identity.settings(); // This is a new object.
+    settings.remove("policies");
+    return identity.withoutLinks().withSettings(settings, identity);
   }
 
   private String describeAlias(String alias) {
