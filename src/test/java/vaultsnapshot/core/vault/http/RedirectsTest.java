@@ -184,6 +184,21 @@ final class RedirectsTest {
     assertThat(standby.requests(SNAPSHOT)).hasSize(1);
   }
 
+  @Test
+  void gatewaysPermanentRedirectIsFollowedToANewAddress() throws Exception {
+    standby.answer(SNAPSHOT, redirect(308, leader.address() + SNAPSHOT));
+    try (SnapshotDownload download = download(TestVaultClient.settings(standby.address()))) {
+      assertThat(download.nodeAddress()).isEqualTo(leader.address());
+    }
+  }
+
+  @Test
+  void gatewaysPermanentRedirectToItselfIsRefused() {
+    standby.answer(SNAPSHOT, redirect(308, standby.address() + SNAPSHOT));
+    assertRefused("a redirect with status 308");
+    assertThat(standby.requests(SNAPSHOT)).hasSize(1);
+  }
+
   private void redirectTo(String location) {
     standby.answer(SNAPSHOT, redirect(307, location));
   }
