@@ -4,11 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.hc.client5.http.config.RequestConfig;
@@ -23,6 +19,11 @@ import vaultsnapshot.core.vault.http.VaultException.Outcome;
  *
  * <p>A Vault standby returns 307 with the leader's address if it can't serve a request.
  *
+ * <p>A request is sent again only if no node has processed it. There are three such cases, each
+ * with a loop that calls the next: {@code send} waits for a rate limit, {@code
+ * sendRetryingOtherNodes} reconnects through a load balancer, and {@code followRedirects} goes to
+ * the leader.
+ *
  * @param deadline the time at which any unfinished request is aborted
  * @param pin the restriction of all requests to one active node; empty if any node may receive them
  */
@@ -32,14 +33,6 @@ public record RequestSender(
     Instant deadline,
     RateLimitWait rateLimitWait,
     Optional<ActiveNodePin> pin) {
-  private static final int MAX_ADDRESSES = 4;
-
-  /**
-   * The number of requests after which a redirect back to the same address is no longer followed.
-   * If api_addr is a load balancer, standbys redirect back to it, and it picks a node again.
-   */
-  private static final int MAX_REQUESTS_TO_BALANCER = 10;
-
   public VaultSettings settings() {
     return trustedHosts.settings();
   }
@@ -82,13 +75,13 @@ public record RequestSender(
    */
   public int sendForStatus(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    Result<VaultResponse> result =
+    Reply<VaultResponse> reply =
         exchange(
             address,
             request,
             transport.prepare(address, request),
             open -> open.requireServingNode().read());
-    return result.response().status();
+    return reply.response().status();
   }
 
   /** Sends a request and throws if the response is an error or isn't JSON. */
@@ -125,34 +118,27 @@ public record RequestSender(
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    return waitingForQuota(
-        each -> sendRetryingOtherNodes(first, request, each), reader, () -> true);
-  }
-
-  /** Sends a request once. */
-  @FunctionalInterface
-  private interface Attempt<T> {
-    T send(Reader<T> reader) throws VaultException, InterruptedException;
-  }
-
-  private <T> T waitingForQuota(
-      Attempt<Optional<T>> attempt, Reader<T> reader, BooleanSupplier isRepeatable)
-      throws VaultException, InterruptedException {
     Instant firstTry = Instant.now();
-    Reader<Optional<T>> unlessLimited =
-        response ->
-            response.isRateLimited()
-                    && isRepeatable.getAsBoolean()
-                    && rateLimitWait.shouldRetry(response.address(), firstTry, deadline)
-                ? Optional.empty()
-                : Optional.of(reader.read(response));
+    Reader<Optional<T>> unlessRateLimited = skippingRateLimited(reader, firstTry, () -> true);
     while (true) {
-      Optional<T> value = attempt.send(unlessLimited);
+      Optional<T> value = sendRetryingOtherNodes(first, request, unlessRateLimited);
       if (value.isPresent()) {
         return value.get();
       }
       rateLimitWait.sleepBeforeRetry(firstTry);
     }
+  }
+
+  /** Returns a reader that returns nothing for a rate limit's 429 that is worth waiting for. */
+  private <T> Reader<Optional<T>> skippingRateLimited(
+      Reader<T> reader, Instant firstTry, BooleanSupplier isRepeatable) {
+    return response -> {
+      boolean willRetry =
+          response.isRateLimited()
+              && isRepeatable.getAsBoolean()
+              && rateLimitWait.shouldRetry(response.address(), firstTry, deadline);
+      return willRetry ? Optional.empty() : Optional.of(reader.read(response));
+    };
   }
 
   /**
@@ -161,17 +147,18 @@ public record RequestSender(
    * <p>Two outcomes are retried: a standby's redirect to an unreachable or untrusted address, and
    * an error from a sealed, uninitialized or removed node, since other nodes may be fine. In both
    * cases no node has processed the request, so a retry is safe. A gateway's own error gives no
-   * such guarantee, so it is never retried.
+   * such guarantee, so it is never retried. A request for one particular node is retried only after
+   * a redirect.
    */
   private <T> T sendRetryingOtherNodes(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
     boolean anyNodeWillDo = pin.isEmpty() && !request.operation().isForOneNode();
-    Reader<T> ofServingNode =
+    Reader<T> unlessNodeCannotServe =
         anyNodeWillDo ? response -> reader.read(response.requireServingNode()) : reader;
     for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
       Instant start = Instant.now();
       try {
-        return followRedirects(first, request, ofServingNode, transport::hasNeverResponded);
+        return followRedirects(first, request, unlessNodeCannotServe, transport::hasNeverResponded);
       } catch (VaultException.Redirected | VaultException.CannotServe unusable) {
         boolean mayRepeat = anyNodeWillDo || unusable instanceof VaultException.Redirected;
         if (!mayRepeat || !Instant.now().isBefore(deadline)) {
@@ -180,41 +167,47 @@ public record RequestSender(
         transport.prepareRetryOnOtherNode(start);
       }
     }
+    // No retry follows the last attempt, so it takes what it gets: the reader sees even a sealed
+    // node's response, and a redirect is followed even to an address that has never responded.
     return followRedirects(first, request, reader, _ -> false);
   }
 
+  /**
+   * Sends a request, and follows its redirects.
+   *
+   * @param isUnreachable selects the targets for which to fail at once, without trying to connect
+   */
   private <T> T followRedirects(
-      URI first, VaultRequest request, Reader<T> reader, Predicate<URI> skipped)
+      URI first, VaultRequest request, Reader<T> reader, Predicate<URI> isUnreachable)
       throws VaultException, InterruptedException {
-    List<URI> visited = new ArrayList<>();
+    RedirectChain redirects = new RedirectChain(trustedHosts, first);
     URI address = first;
     while (true) {
-      visited.add(address);
-      Result<T> result;
+      Reply<T> reply;
       try {
-        result = exchange(address, request, transport.prepare(address, request), reader);
+        reply = exchange(address, request, transport.prepare(address, request), reader);
       } catch (VaultException failure) {
-        throw failure.outcome() == Outcome.NOT_SENT && !address.equals(first)
-            ? deadEnd(failure.getMessage(), first)
-            : failure;
+        boolean isTargetUnreachable =
+            failure.outcome() == Outcome.NOT_SENT && !address.equals(first);
+        throw isTargetUnreachable ? unreachableLeaderError(failure.getMessage(), first) : failure;
       }
-      if (result.value().isPresent()) {
-        return result.value().get();
+      if (reply instanceof Value<T> read) {
+        return read.value();
       }
-      if (pin.isPresent() && result.response().status() == 307) {
+
+      OpenResponse redirect = reply.response();
+      if (pin.isPresent() && redirect.status() == 307) {
         throw ActiveNodePin.noLongerActiveError(address).setOutcome(Outcome.REFUSED);
       }
-      address =
-          result.response().status() == 308
-              ? movedTo(result.response(), visited)
-              : redirectTarget(result.response(), visited);
-      if (skipped.test(address)) {
-        throw deadEnd(request.operation().errorPrefix(address) + "no connection", first);
+      address = redirects.follow(redirect);
+      if (isUnreachable.test(address)) {
+        throw unreachableLeaderError(
+            request.operation().errorPrefix(address) + "no connection", first);
       }
     }
   }
 
-  private static VaultException deadEnd(String problem, URI first) {
+  private static VaultException unreachableLeaderError(String problem, URI first) {
     return new VaultException.Redirected(
             "%s. The request was redirected to that address by %s. %s"
                 .formatted(problem, first, VaultErrorHints.BALANCER_ADVICE))
@@ -236,7 +229,16 @@ public record RequestSender(
       Reader<VaultResponse> reader,
       BooleanSupplier isUnread)
       throws VaultException, InterruptedException {
-    return waitingForQuota(each -> uploadOnce(address, request, body, each), reader, isUnread);
+    Instant firstTry = Instant.now();
+    Reader<Optional<VaultResponse>> unlessRateLimited =
+        skippingRateLimited(reader, firstTry, isUnread);
+    while (true) {
+      Optional<VaultResponse> response = uploadOnce(address, request, body, unlessRateLimited);
+      if (response.isPresent()) {
+        return response.get();
+      }
+      rateLimitWait.sleepBeforeRetry(firstTry);
+    }
   }
 
   private <T> T uploadOnce(URI address, VaultRequest request, HttpEntity body, Reader<T> reader)
@@ -250,24 +252,23 @@ public record RequestSender(
       // hit, because behind a load balancer, a new connection may lead to another node.
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
-    Result<T> result = exchange(address, request, http, reader);
-    if (result.value().isEmpty() && result.response().status() != 307) {
-      throw result.response().nonVaultRedirectError();
-    } else if (result.value().isEmpty()) {
-      // Only Vault's own redirect proves that no node has processed the upload.
-      requireLeaderIn(result.response());
+    Reply<T> reply = exchange(address, request, http, reader);
+    if (reply instanceof Value<T> read) {
+      return read.value();
     }
-    return result
-        .value()
-        .orElseThrow(() ->
-            new VaultException.Redirected(
-                "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
-                    .formatted(
-                        request.operation().errorPrefix(address),
-                        VaultErrorHints.BALANCER_ADVICE)));
+
+    // Only Vault's own redirect proves that no node has processed the upload.
+    OpenResponse redirect = reply.response();
+    if (redirect.status() != 307) {
+      throw redirect.nonVaultRedirectError();
+    }
+    RedirectChain.requireLeaderIn(redirect);
+    throw new VaultException.Redirected(
+        "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
+            .formatted(request.operation().errorPrefix(address), VaultErrorHints.BALANCER_ADVICE));
   }
 
-  private <T> Result<T> exchange(URI address, VaultRequest request, Exchange http, Reader<T> reader)
+  private <T> Reply<T> exchange(URI address, VaultRequest request, Exchange http, Reader<T> reader)
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
@@ -283,95 +284,27 @@ public record RequestSender(
     }
   }
 
-  private static <T> Result<T> read(OpenResponse response, Reader<T> reader) throws IOException {
+  private static <T> Reply<T> read(OpenResponse response, Reader<T> reader) throws IOException {
     if (response.status() / 100 == 3) {
       response.close();
-      return new Result<>(response, Optional.empty());
+      return new Redirect<>(response);
     }
     try {
-      return new Result<>(response, Optional.of(reader.read(response)));
+      return new Value<>(response, reader.read(response));
     } catch (IOException | RuntimeException failure) {
       response.close();
       throw failure;
     }
   }
 
-  /**
-   * Returns the target of a 308, if that is a new trusted address. Vault never sends this status,
-   * so the advice about leaders and api_addr doesn't apply.
-   */
-  private URI movedTo(OpenResponse redirect, List<URI> visited) throws VaultException {
-    URI target;
-    try {
-      target = redirectTarget(redirect, visited);
-    } catch (VaultException unusable) {
-      throw redirect.nonVaultRedirectError();
-    }
-    if (visited.contains(target)) {
-      throw redirect.nonVaultRedirectError();
-    }
-    return target;
+  /** The outcome of a single HTTP request. */
+  private sealed interface Reply<T> {
+    OpenResponse response();
   }
 
-  private URI redirectTarget(OpenResponse response, List<URI> visited) throws VaultException {
-    String messagePrefix = response.request().operation().errorPrefix(response.address());
-    String leader = requireLeaderIn(response);
-    // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
-    // leader's. So pick a candidate that hasn't been tried yet.
-    List<URI> targets = trustedLeaderAddresses(messagePrefix, response.address(), leader);
-    URI target =
-        targets.stream()
-            .filter(one -> !visited.contains(one))
-            .findFirst()
-            .orElse(targets.getLast());
-    Set<URI> addresses = new LinkedHashSet<>(visited);
-    if (target.equals(response.address())) {
-      if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
-        throw VaultException.retryable(
-                "%sonly standbys respond, and they redirect back to this address. %s"
-                    .formatted(messagePrefix, VaultErrorHints.BALANCER_ADVICE))
-            .setOutcome(Outcome.REFUSED);
-      }
-    } else if (addresses.contains(target)
-        || (targets.size() == 1 && addresses.size() >= MAX_ADDRESSES)) {
-      throw VaultException.retryable(
-              "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
-                  .formatted(messagePrefix, addresses))
-          .setOutcome(Outcome.REFUSED);
-    }
-    return target;
-  }
+  /** A response that a {@link Reader} has turned into a value. */
+  private record Value<T>(OpenResponse response, T value) implements Reply<T> {}
 
-  /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
-  private static String requireLeaderIn(OpenResponse redirect) throws VaultException {
-    String path = redirect.request().path();
-    String location = redirect.header("Location").orElse("");
-    String leader = location.substring(0, Math.max(0, location.length() - path.length()));
-    // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
-    // query, because a login page's URL can end with that path too, as a parameter.
-    if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
-      throw redirect.nonVaultRedirectError();
-    }
-    return leader;
-  }
-
-  /**
-   * Returns the addresses that can lead to the leader that a redirect points to. If the leader's
-   * address is invalid or untrusted, throws a retryable exception.
-   *
-   * <p>A retry can succeed, because requests with a token are only sent to the node that was found
-   * to be active. A redirect therefore means that another node has become active, or that a load
-   * balancer chose a standby.
-   */
-  private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
-      throws VaultException {
-    try {
-      return trustedHosts.trustedLeaderAddresses(messagePrefix, node, leader);
-    } catch (VaultException refused) {
-      throw new VaultException.Redirected(refused.getMessage());
-    }
-  }
-
-  /** A response and the value that was read from it. Redirects have no value. */
-  private record Result<T>(OpenResponse response, Optional<T> value) {}
+  /** A 3xx response, which is already closed. */
+  private record Redirect<T>(OpenResponse response) implements Reply<T> {}
 }

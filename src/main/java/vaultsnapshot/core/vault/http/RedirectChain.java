@@ -1,0 +1,127 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
+
+/** Chooses where the redirects of one request lead, and stops at untrusted hosts and loops. */
+final class RedirectChain {
+  /** The number of different addresses after which the redirects count as a loop. */
+  private static final int MAX_ADDRESSES = 4;
+
+  /**
+   * The number of requests after which a redirect back to the same address is no longer followed.
+   * If api_addr is a load balancer, standbys redirect back to it, and it picks a node again.
+   */
+  private static final int MAX_REQUESTS_TO_BALANCER = 10;
+
+  private final TrustedHosts trustedHosts;
+
+  /** The address of each request so far, including repetitions. */
+  private final List<URI> visited = new ArrayList<>();
+
+  RedirectChain(TrustedHosts trustedHosts, URI first) {
+    this.trustedHosts = trustedHosts;
+    visited.add(first);
+  }
+
+  /** Returns the address for the next request, or throws if the redirect must not be followed. */
+  URI follow(OpenResponse redirect) throws VaultException {
+    URI target = redirect.status() == 308 ? permanentTarget(redirect) : chooseTarget(redirect);
+    visited.add(target);
+    return target;
+  }
+
+  /**
+   * Returns the target of a 308, if that is a new trusted address. Vault never sends this status,
+   * so the advice about leaders and api_addr doesn't apply.
+   */
+  private URI permanentTarget(OpenResponse redirect) throws VaultException {
+    URI target;
+    try {
+      target = chooseTarget(redirect);
+    } catch (VaultException unusable) {
+      throw redirect.nonVaultRedirectError();
+    }
+    if (visited.contains(target)) {
+      throw redirect.nonVaultRedirectError();
+    }
+    return target;
+  }
+
+  private URI chooseTarget(OpenResponse redirect) throws VaultException {
+    String messagePrefix = redirect.request().operation().errorPrefix(redirect.address());
+    String leader = requireLeaderIn(redirect);
+    // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
+    // leader's. So pick a candidate that hasn't been tried yet.
+    List<URI> candidates = trustedLeaderAddresses(messagePrefix, redirect.address(), leader);
+    URI target =
+        candidates.stream()
+            .filter(candidate -> !visited.contains(candidate))
+            .findFirst()
+            .orElse(candidates.getLast());
+
+    if (target.equals(redirect.address())) {
+      requireTriesLeftAtBalancer(messagePrefix);
+    } else {
+      requireNoLoop(messagePrefix, target, candidates);
+    }
+    return target;
+  }
+
+  private void requireTriesLeftAtBalancer(String messagePrefix) throws VaultException {
+    if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
+      throw VaultException.retryable(
+              "%sonly standbys respond, and they redirect back to this address. %s"
+                  .formatted(messagePrefix, VaultErrorHints.BALANCER_ADVICE))
+          .setOutcome(Outcome.REFUSED);
+    }
+  }
+
+  private void requireNoLoop(String messagePrefix, URI target, List<URI> candidates)
+      throws VaultException {
+    Set<URI> addresses = new LinkedHashSet<>(visited);
+    // The limit doesn't apply to a gateway's path prefixes, because each of them must be tried.
+    boolean isTooLong = candidates.size() == 1 && addresses.size() >= MAX_ADDRESSES;
+    if (addresses.contains(target) || isTooLong) {
+      throw VaultException.retryable(
+              "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
+                  .formatted(messagePrefix, addresses))
+          .setOutcome(Outcome.REFUSED);
+    }
+  }
+
+  /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
+  static String requireLeaderIn(OpenResponse redirect) throws VaultException {
+    String path = redirect.request().path();
+    String location = redirect.header("Location").orElse("");
+    String leader = location.substring(0, Math.max(0, location.length() - path.length()));
+    // Vault's own redirect is a 307 to the leader's address plus the request's path. A gateway's
+    // 308 passes too, because it also keeps the method and the body. Reject a query,
+    // because a login page's URL can end with that path too, as a parameter.
+    if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
+      throw redirect.nonVaultRedirectError();
+    }
+    return leader;
+  }
+
+  /**
+   * Returns the addresses that can lead to the leader that a redirect points to. If the leader's
+   * address is invalid or untrusted, throws a retryable exception.
+   *
+   * <p>A retry can succeed, because requests with a token are only sent to the node that was found
+   * to be active. A redirect therefore means that another node has become active, or that a load
+   * balancer chose a standby.
+   */
+  private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
+      throws VaultException {
+    try {
+      return trustedHosts.trustedLeaderAddresses(messagePrefix, node, leader);
+    } catch (VaultException refused) {
+      throw new VaultException.Redirected(refused.getMessage());
+    }
+  }
+}
