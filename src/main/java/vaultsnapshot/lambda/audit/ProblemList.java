@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
@@ -23,8 +21,7 @@ final class ProblemList {
   /** The problems by their {@link #texts}. */
   private final Map<String, Entry> problems = new LinkedHashMap<>();
 
-  private Set<String> knownTexts = Set.of();
-  private Map<String, List<CodedProblem>> knownBySubject = Map.of();
+  private KnownProblems known = KnownProblems.NONE;
 
   private record Entry(AuditProblem problem, CodedProblem coded, boolean isNew) {}
 
@@ -32,12 +29,16 @@ final class ProblemList {
     this.log = log;
   }
 
-  /** Takes the last audit's record, so that its problems don't count as new. */
+  /**
+   * Takes the last audit's record, so that its problems don't count as new. Call it before adding a
+   * problem, because each is logged at once as new or known. The constructor can't take the record,
+   * because a failure to read it is a problem too.
+   */
   void markAsKnown(AuditRecord record) {
-    knownBySubject =
-        record.codedProblems().stream().collect(Collectors.groupingBy(CodedProblem::subject));
-    // Releases up to 0.10 stored only the texts.
-    knownTexts = knownBySubject.isEmpty() ? Set.copyOf(record.problems()) : Set.of();
+    if (!problems.isEmpty()) {
+      throw new IllegalStateException("Problems were added before the known ones were marked");
+    }
+    known = KnownProblems.of(record);
   }
 
   /** Adds a problem that its code and subject identify. */
@@ -55,11 +56,11 @@ final class ProblemList {
     // Ignore the request ID in S3's messages, which differs in every audit.
     String text = subject + ": " + message.replaceAll(AwsErrorResponse.REQUEST_ID_PATTERN, "");
     CodedProblem coded = new CodedProblem(RecordJson.jsonName(code), subject, facts);
-    boolean isNew =
-        !knownTexts.contains(text)
-            && knownBySubject.getOrDefault(subject, List.of()).stream()
-                .noneMatch(known -> known.covers(coded));
-    if (problems.put(text, new Entry(new AuditProblem(subject, message), coded, isNew)) == null) {
+    boolean isNew = !known.contains(text, coded);
+
+    boolean isDuplicate = problems.containsKey(text);
+    problems.put(text, new Entry(new AuditProblem(subject, message), coded, isNew));
+    if (!isDuplicate) {
       log.warn(
           "Audit found a problem",
           field("subject", subject),

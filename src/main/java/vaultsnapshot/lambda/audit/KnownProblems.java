@@ -1,0 +1,32 @@
+package vaultsnapshot.lambda.audit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The problems that the last audit reported.
+ *
+ * @param texts the problems of a record from a release up to 0.10, which stored only their texts;
+ *     otherwise empty
+ */
+record KnownProblems(Map<String, List<CodedProblem>> bySubject, Set<String> texts) {
+  static final KnownProblems NONE = new KnownProblems(Map.of(), Set.of());
+
+  static KnownProblems of(AuditRecord record) {
+    if (record.codedProblems().isEmpty()) {
+      return new KnownProblems(Map.of(), Set.copyOf(record.problems()));
+    }
+    return new KnownProblems(
+        record.codedProblems().stream().collect(Collectors.groupingBy(CodedProblem::subject)),
+        Set.of());
+  }
+
+  /** Returns whether the last audit reported the problem that has this text and coded form. */
+  boolean contains(String text, CodedProblem coded) {
+    return texts.contains(text)
+        || bySubject.getOrDefault(coded.subject(), List.of()).stream()
+            .anyMatch(known -> known.covers(coded));
+  }
+}
