@@ -290,12 +290,12 @@ public final class Audit {
 
   private List<Loss> checkRetention(SnapshotListing listing, AuditRecords.EarlierAudits history)
       throws InterruptedException {
-    RetentionCheck retention =
-        new RetentionCheck(
-            catalog, listing, settings.retentionDays().orElseThrow(), previous, now(), problems);
+    RetentionDays days = settings.retentionDays().orElseThrow();
+    LossCheck lossCheck = new LossCheck(catalog, listing, days, history, now(), problems);
     List<Loss> losses = new ArrayList<>();
-    problems.tryCheck(
-        catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
+    problems.tryCheck(catalog.keyPrefix(), () -> losses.addAll(lossCheck.run()));
+
+    RetentionCheck retention = new RetentionCheck(catalog, listing, days, problems);
     retention.checkNewest();
     retention.checkDecrease();
     return losses;

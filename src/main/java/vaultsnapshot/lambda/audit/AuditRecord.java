@@ -128,7 +128,15 @@ record AuditRecord(
    * @param keys the snapshots' S3 keys; empty if the audit's records were deleted too, so that it
    *     is unknown which snapshots are missing
    */
-  record Loss(Instant noticedAt, List<String> keys) {}
+  record Loss(Instant noticedAt, List<String> keys) {
+    static Loss ofWholePrefix(Instant noticedAt) {
+      return new Loss(noticedAt, List.of());
+    }
+
+    boolean isWholePrefix() {
+      return keys.isEmpty();
+    }
+  }
 
   /**
    * A spare key that an audit has seen.

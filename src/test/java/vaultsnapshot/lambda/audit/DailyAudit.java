@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.telemetry.Log;
 
 /** Runs the audit's checks of retention, and keeps their record in memory. */
@@ -28,15 +29,11 @@ public final class DailyAudit {
     ProblemList problems = new ProblemList(log);
     previous.ifPresent(problems::markAsKnown);
     SnapshotListing listing = catalog.readListing();
-    RetentionCheck check =
-        new RetentionCheck(
-            catalog,
-            listing,
-            catalog.bucket().settings().retentionDays().orElseThrow(),
-            previous,
-            now,
-            problems);
-    List<AuditRecord.Loss> losses = check.checkLosses(false);
+    RetentionDays days = catalog.bucket().settings().retentionDays().orElseThrow();
+    AuditRecords.EarlierAudits history = new AuditRecords.EarlierAudits(previous, false, true);
+    List<AuditRecord.Loss> losses =
+        new LossCheck(catalog, listing, days, history, now, problems).run();
+    RetentionCheck check = new RetentionCheck(catalog, listing, days, problems);
     check.checkNewest();
     check.checkDecrease();
     List<AuditRecord.AuditedSnapshot> snapshots =

@@ -1,0 +1,98 @@
+package vaultsnapshot.lambda.audit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.lambda.audit.AuditRecord.Loss;
+
+/**
+ * Reports snapshots that were deleted before their retention period expired, and repeats each
+ * report for as long as S3 can undelete them.
+ *
+ * @param listing the listing of the cluster's S3 prefix
+ * @param days the current retention settings
+ */
+record LossCheck(
+    SnapshotCatalog catalog,
+    SnapshotListing listing,
+    RetentionDays days,
+    AuditRecords.EarlierAudits history,
+    Instant now,
+    ProblemList problems) {
+  /**
+   * How long a deletion is reported. S3 keeps deleted snapshots for seven days, and then erases
+   * them permanently.
+   */
+  static final Duration REPORTING_PERIOD = Duration.ofDays(7);
+
+  private static final int MAX_NAMED = 5;
+
+  private static final String BRING_BACK =
+      " If this was a mistake, undelete the snapshots now (docs/operate/retention.md): S3 may erase them permanently seven days after the deletion. If it was intended, ignore this warning, which stops after seven days.";
+
+  /** Reports the losses, and returns them for the next audit, which must report them too. */
+  List<Loss> run() throws InterruptedException {
+    LostSnapshotSearch search =
+        new LostSnapshotSearch(catalog, listing, days, history.previous(), now);
+    List<Loss> losses = new ArrayList<>(earlierLossesToRepeat(search.existingKeys()));
+
+    Set<String> newlyLost = findLostKeys(search);
+    losses.forEach(earlier -> earlier.keys().forEach(newlyLost::remove));
+    if (!newlyLost.isEmpty()) {
+      losses.add(new Loss(now, List.copyOf(newlyLost)));
+    }
+    if (history.deleted()) {
+      losses.add(Loss.ofWholePrefix(now));
+    }
+
+    losses.forEach(this::report);
+    return losses;
+  }
+
+  /** Returns the last audit's losses, except the old ones and those that were fully undeleted. */
+  private List<Loss> earlierLossesToRepeat(Set<String> existingKeys) {
+    return history.previous().stream()
+        .flatMap(record -> record.losses().stream())
+        .filter(loss -> loss.noticedAt().plus(REPORTING_PERIOD).isAfter(now))
+        .filter(loss -> loss.isWholePrefix() || !existingKeys.containsAll(loss.keys()))
+        .toList();
+  }
+
+  /** Runs both searches. If the one that needs S3 fails, the other still runs. */
+  private Set<String> findLostKeys(LostSnapshotSearch search) throws InterruptedException {
+    Set<String> inVersionHistory = new TreeSet<>();
+    problems.tryCheck(
+        "deleted snapshots", () -> inVersionHistory.addAll(search.findInVersionHistory()));
+
+    Set<String> lost = new TreeSet<>(inVersionHistory);
+    lost.addAll(search.findByRecordAndReceipts(inVersionHistory));
+    return lost;
+  }
+
+  private void report(Loss loss) {
+    ProblemCode code =
+        loss.isWholePrefix() ? ProblemCode.PREFIX_DELETED : ProblemCode.SNAPSHOTS_DELETED;
+    List<String> facts = new ArrayList<>(loss.keys());
+    facts.add("noticedAt=" + loss.noticedAt());
+    problems.add(code, catalog.keyPrefix(), facts, describe(loss));
+  }
+
+  private static String describe(Loss loss) {
+    List<String> keys = loss.keys();
+    if (loss.isWholePrefix()) {
+      return "Everything under the cluster's S3 prefix was deleted, including all snapshots. The backup audit noticed this at %s.%s"
+          .formatted(loss.noticedAt(), BRING_BACK);
+    }
+    return "Snapshots were deleted before their retention period expired: %s%s%s"
+        .formatted(
+            String.join(", ", keys.subList(0, Math.min(MAX_NAMED, keys.size()))),
+            keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more." : ".",
+            BRING_BACK);
+  }
+}

@@ -1,0 +1,199 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.backup.Backup;
+import vaultsnapshot.core.catalog.EarlyDeletions;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.Retention;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
+import vaultsnapshot.core.catalog.RetentionHistory;
+import vaultsnapshot.core.catalog.RetentionTag;
+import vaultsnapshot.core.catalog.RetentionTier;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotExpiry;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.event.EventReader;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+
+/**
+ * Finds the S3 keys of lost snapshots: those that were deleted before their retention period
+ * expired. The last audit's record and leftover receipts show most of them without a request. Only
+ * S3's version history shows the others.
+ *
+ * @param listing the listing of the cluster's S3 prefix
+ * @param days the current retention settings. Backups keep snapshots at least this long
+ * @param previous the record that the last audit stored, if it could be read
+ */
+record LostSnapshotSearch(
+    SnapshotCatalog catalog,
+    SnapshotListing listing,
+    RetentionDays days,
+    Optional<AuditRecord> previous,
+    Instant now) {
+  private static final RetentionDays SHORTEST = new RetentionDays(1, 1, 1, 1);
+
+  /** Returns the S3 keys of all snapshots in the bucket. */
+  Set<String> existingKeys() {
+    return Stream.concat(listing.snapshots().stream(), listing.misdated().stream())
+        .map(listed -> listed.name().key())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the lost snapshots that the last audit's record lists, or whose receipts still exist.
+   *
+   * @param otherLostKeys the result of {@link #findInVersionHistory}. Those snapshots affect their
+   *     neighbors' periods
+   */
+  List<String> findByRecordAndReceipts(Set<String> otherLostKeys) {
+    Map<SnapshotName, AuditedSnapshot> missing = missingSnapshots(otherLostKeys);
+
+    // Calculate the periods as if nothing had been deleted.
+    List<ListedSnapshot> all = new ArrayList<>(listing.snapshots());
+    missing.forEach((name, each) -> all.add(each.toListed(name)));
+    // A snapshot may have expired just before RetentionDays was raised.
+    RetentionDays shorterDays =
+        previous.flatMap(LostSnapshotSearch::settingOf).orElse(days).minPerTier(days);
+
+    List<String> lost = new ArrayList<>();
+    for (RetentionPeriod period : Retention.periodsOf(all, shorterDays)) {
+      AuditedSnapshot snapshot = missing.get(period.name());
+      if (snapshot != null && !mayHaveExpired(period, snapshot.tag())) {
+        lost.add(snapshot.key());
+      }
+    }
+    return lost;
+  }
+
+  /** Returns the snapshots that once existed and are gone now, whether expired or lost. */
+  private Map<SnapshotName, AuditedSnapshot> missingSnapshots(Set<String> otherLostKeys) {
+    Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
+    Stream.concat(
+            otherLostKeys.stream().flatMap(key -> catalog.parseName(key).stream()),
+            listing.orphanedReceipts().stream().filter(this::mayBeNewerThanRecord))
+        .forEach(name -> missing.put(name, AuditedSnapshot.ofMissing(name)));
+
+    // The record's entry replaces a bare name, because it has the tag and the upload time.
+    Set<String> existing = existingKeys();
+    for (AuditedSnapshot recorded : previous.map(AuditRecord::snapshots).orElse(List.of())) {
+      if (!existing.contains(recorded.key())) {
+        catalog.parseName(recorded.key()).ifPresent(name -> missing.put(name, recorded));
+      }
+    }
+    return missing;
+  }
+
+  /** Returns whether a snapshot may have been stored too late for the last audit to record it. */
+  private boolean mayBeNewerThanRecord(SnapshotName name) {
+    return previous.isEmpty()
+        || name.scheduledAt().plus(EventReader.MAX_EVENT_AGE).isAfter(previous.get().finishedAt());
+  }
+
+  /**
+   * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
+   *
+   * @param recordedTag the tag that {@link TagCheck} recorded in the last audit
+   */
+  private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
+    if (isTooYoungForLifecycleRule(period)) {
+      return false;
+    }
+    if (period.isExpiredByTag(recordedTag)) {
+      return true;
+    }
+
+    // A calculated period can shift when S3 deletes a neighbor, so it gets a day of slack.
+    Instant nowWithSlack = now.plus(RetentionCheck.BETWEEN_AUDITS);
+    if (recordedTag.isEmpty()) {
+      return !period.end().isAfter(nowWithSlack);
+    }
+    String tag = recordedTag.get();
+    Instant end = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), days);
+    // A tag that keeps the snapshot, such as until-2028-01-31, can't shift.
+    boolean keepsSnapshot = !RetentionTier.isExpiryTagValue(tag);
+    return !end.isAfter(keepsSnapshot ? now : nowWithSlack);
+  }
+
+  /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
+  private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
+    RetentionDays periods = previous.map(this::shortestSince).orElse(days);
+    return RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), periods)
+        .isAfter(now);
+  }
+
+  /**
+   * Returns the lost snapshots that the last audit's record doesn't list. Returns nothing if
+   * s3:ListBucketVersions is denied, as it is with an earlier template.
+   */
+  List<String> findInVersionHistory() throws IOException, InterruptedException {
+    Task<List<String>> search;
+    if (previous.isPresent()) {
+      search = () -> searchVersionsStoredSince(previous.get());
+    } else if (new AuditRecords(catalog, listing).wereAllRecordsDeleted()) {
+      search = this::searchAllRecentDeletions;
+    } else {
+      // A new stack's bucket may have a history of which the audit knows nothing.
+      return List.of();
+    }
+    Set<String> existing = existingKeys();
+    return Task.runOrEmptyOnPermanentFailure(search).orElse(List.of()).stream()
+        .filter(key -> !existing.contains(key))
+        .toList();
+  }
+
+  private List<String> searchVersionsStoredSince(AuditRecord last)
+      throws IOException, InterruptedException {
+    // Start before the last audit ended, because its listing lacks uploads that were still running.
+    // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
+    Instant since =
+        Collections.max(
+            List.of(
+                last.finishedAt().minus(Backup.MAX_RUN_TIME),
+                now.minus(LossCheck.REPORTING_PERIOD)));
+    // If audits were missed, snapshots may have expired under the last audit's setting.
+    RetentionDays periods = shortestSince(last);
+    Set<String> recorded =
+        last.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
+    return new EarlyDeletions(catalog)
+        .findStoredAfter(since, listing, periods).stream()
+            .filter(key -> !recorded.contains(key))
+            .toList();
+  }
+
+  /** Returns the shortest periods that may have applied since that audit. */
+  private RetentionDays shortestSince(AuditRecord last) {
+    return settingOf(last).orElse(SHORTEST).minPerTier(days);
+  }
+
+  /**
+   * Finds all recent early deletions, if the previous audit's record is missing. Somebody who
+   * deletes a month's snapshots by a wildcard also deletes the audit's records, whose names contain
+   * the date too.
+   */
+  private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
+    Instant since = now.minus(LossCheck.REPORTING_PERIOD);
+    // A snapshot that S3 deleted then was tagged up to a few days earlier, with the periods of that
+    // time.
+    Instant tagged = since.minus(SnapshotExpiry.MAX_DELETION_LAG);
+    RetentionHistory history = new RetentionHistory(catalog, listing);
+    return new EarlyDeletions(catalog)
+        .findDeletedAfter(since, listing, () -> history.shortestBetween(tagged, now, days));
+  }
+
+  private static Optional<RetentionDays> settingOf(AuditRecord record) {
+    return record.retention().flatMap(RetentionDays::parse);
+  }
+}
