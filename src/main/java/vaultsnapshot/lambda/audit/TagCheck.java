@@ -30,6 +30,10 @@ import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
  * which of them are being kept, so that their deletion won't pass for an expiry, and reports those
  * that backups have failed to tag.
  *
+ * <p>The tag that it records predicts the snapshot's fate, and needn't be the tag in S3. It is the
+ * expiry tag if S3 may delete the snapshot before the next audit, and one such as {@code
+ * until-2028-01-31} if the snapshot must be kept longer.
+ *
  * <p>Each tag costs a request, so one audit reads only a few days' worth. If there are more, the
  * snapshots take turns, and the others keep what earlier audits have recorded.
  */
@@ -47,11 +51,6 @@ final class TagCheck {
 
   private static final int MAX_NAMED = 5;
 
-  /** The read time of a reported tag. It comes first in every audit until its problem is gone. */
-  private static final Instant READ_FIRST = Instant.EPOCH;
-
-  private static final Instant NEVER_READ = READ_FIRST.plusSeconds(1);
-
   private final SnapshotCatalog catalog;
   private final SnapshotListing listing;
   private final RetentionDays days;
@@ -61,10 +60,16 @@ final class TagCheck {
   private final ProblemList problems;
   private final Log log;
 
+  /**
+   * The entries for the audit's record, by S3 key. A check that fails keeps what it has put here.
+   */
   private final Map<String, AuditedSnapshot> entries = new HashMap<>();
+
+  /** The S3 keys of the overdue snapshots that lack the expiry tag. */
   private final List<String> untagged = new ArrayList<>();
+
+  /** The number of failed checks in both queues, for {@link #MAX_FAILURES}. */
   private int failures;
-  private int postponed;
 
   TagCheck(
       SnapshotCatalog catalog,
@@ -82,17 +87,16 @@ final class TagCheck {
     this.log = log;
   }
 
-  /** Checks the tags, and returns the same snapshots with the tags to record. */
+  /** Checks the tags, and returns the same snapshots with the tags to record. Call it only once. */
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
     snapshots.forEach(each -> entries.put(each.audited().key(), each.audited()));
+
     List<RetentionPeriod> expiring = expiry.expiredBy(nextAudit());
-    for (RetentionPeriod period : expiring) {
-      // Until its tag is read, a snapshot counts as expiring, so that its expiry raises no alarm.
-      AuditedSnapshot entry = entry(period);
-      record(period, entry.tag().or(() -> Optional.of(period.expiryTag())), entry.tagReadAt());
-    }
-    checkInTurn(expiring.stream().sorted(longestUnreadFirst()).toList(), this::checkExpiring);
-    checkInTurn(noLongerDue(), this::checkNoLongerDue);
+    expiring.forEach(this::assumeExpiryTagUntilRead);
+    List<RetentionPeriod> queue = expiring.stream().sorted(this::compareReadOrder).toList();
+    int postponed = checkInTurn(queue, this::checkExpiring);
+    postponed += checkInTurn(noLongerExpiring(), this::checkNoLongerExpiring);
+
     reportUntagged();
     if (postponed > 0) {
       log.info("The next audits will read the tags of more snapshots", field("count", postponed));
@@ -104,33 +108,54 @@ final class TagCheck {
         .toList();
   }
 
+  /** Keeps the expiry of a snapshot from raising an alarm if its tag's turn doesn't come. */
+  private void assumeExpiryTagUntilRead(RetentionPeriod period) {
+    AuditedSnapshot entry = entry(period);
+    if (entry.tag().isEmpty()) {
+      put(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
+    }
+  }
+
   /**
-   * Orders snapshots by when an audit last read their tags. Among those that one audit has read,
-   * the longest expired come first, as they may be overdue.
+   * Puts tags with a problem first, then those that were never read, and then the longest unread.
+   * Among those that one audit has read, the longest expired come first, as they may be overdue.
    */
-  private Comparator<RetentionPeriod> longestUnreadFirst() {
-    return Comparator.comparing(
-            (RetentionPeriod period) -> entry(period).tagReadAt().orElse(NEVER_READ))
-        .thenComparing(
-            period -> entry(period).tagReadAt().isPresent() ? period.end() : Instant.MIN);
+  private int compareReadOrder(RetentionPeriod one, RetentionPeriod other) {
+    TagReadStatus status = TagReadStatus.of(entry(one));
+    TagReadStatus otherStatus = TagReadStatus.of(entry(other));
+    if (status != otherStatus) {
+      return status.compareTo(otherStatus);
+    }
+    return switch (status) {
+      case HAD_PROBLEM -> one.end().compareTo(other.end());
+      case NEVER_READ -> 0;
+      case READ ->
+          Comparator.comparing((RetentionPeriod period) -> entry(period).tagReadAt().orElseThrow())
+              .thenComparing(RetentionPeriod::end)
+              .compare(one, other);
+    };
   }
 
   private interface Check {
     void run(RetentionPeriod period) throws IOException, InterruptedException;
   }
 
-  private void checkInTurn(List<RetentionPeriod> queue, Check check) throws InterruptedException {
+  /** Checks the start of the queue, and returns how many snapshots are left to later audits. */
+  private int checkInTurn(List<RetentionPeriod> queue, Check check) throws InterruptedException {
     int limit =
         Math.clamp(BASE_READS_PER_AUDIT * backupsPerDay() / 24, BASE_READS_PER_AUDIT, MAX_READS);
     int checked = 0;
-    for (; checked < Math.min(limit, queue.size()) && failures < MAX_FAILURES; checked++) {
-      RetentionPeriod period = queue.get(checked);
+    for (RetentionPeriod period : queue) {
+      if (checked == limit || failures == MAX_FAILURES) {
+        break;
+      }
       if (!problems.tryCheck(period.name().key(), () -> check.run(period))) {
         failures++;
         readFirstNextTime(period);
       }
+      checked++;
     }
-    postponed += queue.size() - checked;
+    return queue.size() - checked;
   }
 
   private long backupsPerDay() {
@@ -143,21 +168,22 @@ final class TagCheck {
   private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
     Optional<String> tag = catalog.readRetentionTag(period.name());
     if (period.isExpiredByTag(tag)) {
-      record(period, tag, Optional.of(now));
+      recordRead(period, tag);
       return;
     }
     Optional<Instant> end = expiry.findExpiryTime(period, tag);
     if (end.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      record(period, tag.or(entry(period)::tag), Optional.of(now));
+      recordRead(period, tag.or(entry(period)::tag));
       return;
     }
-    String recorded =
+
+    String predictedTag =
         end.get().isAfter(nextAudit())
             ? RetentionTag.valueToKeepUntil(end.get())
             : period.expiryTag();
-    record(period, Optional.of(recorded), Optional.of(now));
+    recordRead(period, Optional.of(predictedTag));
     if (isOverdue(end.get())) {
       reportOverdue(period);
     }
@@ -168,17 +194,21 @@ final class TagCheck {
    * after an outage or a change of the retention settings.
    */
   private boolean isOverdue(Instant end) throws IOException, InterruptedException {
-    Instant limit =
+    Instant backupDaysAgo =
         listing.newestTimeUpTo(listing.newestTime().minus(SnapshotExpiry.MAX_DELETION_LAG));
-    return end.isBefore(limit)
-        && history.findPendingDecreases().isEmpty()
-        && history.periodsAt(limit).orElse(days).equals(days);
+    return end.isBefore(backupDaysAgo) && hasCurrentSettingAppliedSince(backupDaysAgo);
+  }
+
+  private boolean hasCurrentSettingAppliedSince(Instant time)
+      throws IOException, InterruptedException {
+    return history.findPendingDecreases().isEmpty()
+        && history.periodsAt(time).orElse(days).equals(days);
   }
 
   /**
    * Reports an overdue snapshot whose receipt is tagged as kept, and collects the others for {@link
-   * #reportUntagged}. In that shared problem, a kept receipt would keep it open, so that a later
-   * denial of all tagging wouldn't alert.
+   * #reportUntagged}. Only a new problem alerts. A kept receipt can last for months, so as part of
+   * the shared problem, it would hide a later denial of all tagging.
    */
   private void reportOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEPT.equals(
@@ -216,32 +246,48 @@ final class TagCheck {
    * Returns snapshots that an audit recorded as expiring before RetentionDays was raised again, the
    * long-term ones first. Unless the record is corrected, their deletion would pass for an expiry.
    */
-  private List<RetentionPeriod> noLongerDue() {
+  private List<RetentionPeriod> noLongerExpiring() {
     return Retention.periodsOf(listing.snapshots(), days).stream()
         .filter(period -> period.end().isAfter(nextAudit()))
-        .filter(period -> entry(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue())))
+        .filter(this::isRecordedAsExpiring)
         .sorted(
             Comparator.comparing((RetentionPeriod period) -> !period.isLongTerm())
-                .thenComparing(longestUnreadFirst()))
+                .thenComparing(this::compareReadOrder))
         .toList();
   }
 
-  private void checkNoLongerDue(RetentionPeriod period) throws IOException, InterruptedException {
+  /** The expiry tag of every scheduled snapshot is {@code hourly}, whatever its tier. */
+  private boolean isRecordedAsExpiring(RetentionPeriod period) {
+    return entry(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
+  }
+
+  private void checkNoLongerExpiring(RetentionPeriod period)
+      throws IOException, InterruptedException {
     // A snapshot that S3 has just expired has no tag either.
-    if (period.isExpiredByTag(catalog.readRetentionTag(period.name()))
-        || catalog.find(period.name()).isEmpty()) {
-      record(period, entry(period).tag(), Optional.of(now));
+    boolean expiresAnyway =
+        period.isExpiredByTag(catalog.readRetentionTag(period.name()))
+            || catalog.find(period.name()).isEmpty();
+    if (expiresAnyway) {
+      recordRead(period, entry(period).tag());
     } else {
-      record(period, Optional.empty(), Optional.empty());
+      forgetTag(period);
     }
   }
 
-  private void readFirstNextTime(RetentionPeriod period) {
-    record(period, entry(period).tag(), Optional.of(READ_FIRST));
+  private void recordRead(RetentionPeriod period, Optional<String> tag) {
+    put(entry(period).withTag(tag, Optional.of(now)));
   }
 
-  private void record(RetentionPeriod period, Optional<String> tag, Optional<Instant> readAt) {
-    entries.put(period.name().key(), entry(period).withTag(tag, readAt));
+  private void forgetTag(RetentionPeriod period) {
+    put(entry(period).withTag(Optional.empty(), Optional.empty()));
+  }
+
+  private void readFirstNextTime(RetentionPeriod period) {
+    put(TagReadStatus.withProblem(entry(period)));
+  }
+
+  private void put(AuditedSnapshot entry) {
+    entries.put(entry.key(), entry);
   }
 
   private AuditedSnapshot entry(RetentionPeriod period) {

@@ -1,0 +1,28 @@
+package vaultsnapshot.lambda.audit;
+
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+
+/** What became of the last read of a snapshot's tag, in the order in which audits read tags. */
+enum TagReadStatus {
+  /** The read failed or showed a problem. The tag comes first until its problem is gone. */
+  HAD_PROBLEM,
+  NEVER_READ,
+  READ;
+
+  /** The audit's record has no field for the status, so this read time stands for a problem. */
+  private static final Instant STORED_FOR_PROBLEM = Instant.EPOCH;
+
+  static TagReadStatus of(AuditedSnapshot snapshot) {
+    if (snapshot.tagReadAt().isEmpty()) {
+      return NEVER_READ;
+    }
+    return snapshot.tagReadAt().get().equals(STORED_FOR_PROBLEM) ? HAD_PROBLEM : READ;
+  }
+
+  /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
+  static AuditedSnapshot withProblem(AuditedSnapshot snapshot) {
+    return snapshot.withTag(snapshot.tag(), Optional.of(STORED_FOR_PROBLEM));
+  }
+}
