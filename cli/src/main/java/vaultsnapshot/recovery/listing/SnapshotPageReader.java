@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.listing;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,11 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ObjectMetadata;
-import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.catalog.RetentionTag;
@@ -25,17 +21,17 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.catalog.StoredSnapshotCheck;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.s3.BucketException;
-import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.listing.SnapshotRowReader.Lookup;
 
 /**
  * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
  * the last backup audit.
+ *
+ * @param notes receives warnings for the user about what couldn't be read
  */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consumer<String> notes) {
 
@@ -54,182 +50,119 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
         since.isPresent()
             ? catalog.takenSince(since.get(), listing.snapshots())
             : listing.snapshots();
-    // Skip the newer snapshots instead of searching for the page's first snapshot, which may have
-    // expired since the previous page was read.
-    List<ListedSnapshot> rest =
-        all.stream()
-            .dropWhile(listed ->
-                from.isPresent()
-                    && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
-            .toList();
-    Optional<Optional<RetentionDays>> recorded =
-        Task.runOrEmptyOnPermanentFailure(
-            () -> all.isEmpty() ? Optional.empty() : catalog.readNewestRetentionDays(listing));
-    Optional<RetentionDays> days = recorded.flatMap(found -> found);
-    String labelIfNoExpiry = recorded.isPresent() ? RetentionTag.KEPT : "?";
+    List<ListedSnapshot> rest = from.isPresent() ? startingAt(from.get(), all) : all;
+    List<ListedSnapshot> shown = rest.subList(0, Math.min(size, rest.size()));
+    Optional<String> next = rest.stream().skip(size).findFirst().map(each -> each.name().key());
+
+    RetentionSetting setting = all.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
     SnapshotExpiry expiry =
-        new SnapshotExpiry(catalog, listing, days.orElse(RetentionDays.FOR_EVER));
-    Optional<LastAudit> audit = Optional.empty();
+        new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOR_EVER));
+    SnapshotRowReader rows =
+        new SnapshotRowReader(catalog, expiry, readLastAudit(listing), setting.labelIfNoExpiry());
+
+    List<SnapshotPage.Entry> entries = new ArrayList<>();
+    Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
+    for (ListedSnapshot listed : shown) {
+      Optional<Lookup> lookup = rows.lookUp(listed);
+      if (lookup.isPresent()) {
+        entries.add(rows.readRow(listed, lookup.get()));
+        lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
+      }
+    }
+
+    Optional<ExplainedException> newestFailure =
+        all.isEmpty() ? Optional.empty() : findFailureOfNewest(listing, rows, shown, failures);
+    warnOfOtherFailures(failures.values(), newestFailure);
+    return new SnapshotPage(
+        cluster, all.size(), entries, next, earliestExpiry(listing, setting), newestFailure);
+  }
+
+  /**
+   * Skips the newer snapshots instead of searching for the page's first snapshot, which may have
+   * expired since the previous page was read.
+   */
+  private static List<ListedSnapshot> startingAt(
+      SnapshotName first, List<ListedSnapshot> newestFirst) {
+    return newestFirst.stream()
+        .dropWhile(listed -> SnapshotName.OLDEST_FIRST.compare(listed.name(), first) > 0)
+        .toList();
+  }
+
+  /** The value of RetentionDays that the snapshots record, and what rows show without an expiry. */
+  private record RetentionSetting(Optional<RetentionDays> days, String labelIfNoExpiry) {
+    static final RetentionSetting NONE = of(Optional.empty());
+    static final RetentionSetting REFUSED =
+        new RetentionSetting(Optional.empty(), SnapshotRowReader.UNKNOWN_RETENTION);
+
+    static RetentionSetting of(Optional<RetentionDays> days) {
+      return new RetentionSetting(days, RetentionTag.KEPT);
+    }
+  }
+
+  private RetentionSetting readSetting(SnapshotListing listing)
+      throws IOException, InterruptedException {
+    Task<RetentionSetting> read =
+        () -> RetentionSetting.of(catalog.readNewestRetentionDays(listing));
+    return Task.runOrEmptyOnPermanentFailure(read).orElse(RetentionSetting.REFUSED);
+  }
+
+  private Optional<LastAudit> readLastAudit(SnapshotListing listing)
+      throws IOException, InterruptedException {
     try {
-      audit = LastAudit.read(catalog, listing);
+      return LastAudit.read(catalog, listing);
     } catch (ExplainedException unreadable) {
       notes.accept(
           "The result of the last backup audit can't be read, so a damaged snapshot may be shown as verified. "
               + unreadable.getMessage());
+      return Optional.empty();
     }
-    List<SnapshotPage.Entry> entries = new ArrayList<>();
-    Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
-    List<ListedSnapshot> shown = rest.subList(0, Math.min(size, rest.size()));
-    for (ListedSnapshot listed : shown) {
-      Optional<Lookup> lookup = lookUp(listed, expiry);
-      if (lookup.isPresent()) {
-        entries.add(
-            entry(expiry.periodOf(listed.name()), lookup.get(), expiry, audit, labelIfNoExpiry));
-        lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
-      }
-    }
-    Optional<ExplainedException> newestFailure = Optional.empty();
-    if (!all.isEmpty()) {
-      // A manual snapshot doesn't show that the scheduled ones can be read.
-      for (ListedSnapshot newest :
-          List.of(listing.snapshots().getFirst(), listing.scheduledOrElseAll().getFirst())) {
-        if (newestFailure.isEmpty()) {
-          newestFailure =
-              shown.contains(newest)
-                  ? Optional.ofNullable(failures.get(newest))
-                  : lookUp(newest, expiry).flatMap(Lookup::failure);
-        }
-      }
-    }
-    explain(failures.values(), newestFailure);
-    Optional<String> next =
-        rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
-    Map<String, Instant> earliestExpiry =
-        days.stream()
-            .flatMap(known -> Retention.minimumPeriodsOf(listing.snapshots(), known).stream())
-            .collect(Collectors.toMap(period -> period.name().key(), RetentionPeriod::end));
-    return new SnapshotPage(cluster, all.size(), entries, next, earliestExpiry, newestFailure);
   }
 
-  /** Gives the cause and the fix once for each kind of failure, as one key can affect many rows. */
-  private void explain(
+  /**
+   * Returns why the newest snapshot, or else the newest scheduled one, can't be read, even if it
+   * isn't on this page. A manual snapshot doesn't show that the scheduled ones can be read.
+   *
+   * @param listing a listing with at least one snapshot
+   */
+  private static Optional<ExplainedException> findFailureOfNewest(
+      SnapshotListing listing,
+      SnapshotRowReader rows,
+      List<ListedSnapshot> shown,
+      Map<ListedSnapshot, ExplainedException> failuresOfShown)
+      throws IOException, InterruptedException {
+    for (ListedSnapshot newest :
+        List.of(listing.snapshots().getFirst(), listing.scheduledOrElseAll().getFirst())) {
+      Optional<ExplainedException> failure =
+          shown.contains(newest)
+              ? Optional.ofNullable(failuresOfShown.get(newest))
+              : rows.lookUp(newest).flatMap(Lookup::failure);
+      if (failure.isPresent()) {
+        return failure;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Map<String, Instant> earliestExpiry(
+      SnapshotListing listing, RetentionSetting setting) {
+    return setting.days().stream()
+        .flatMap(days -> Retention.minimumPeriodsOf(listing.snapshots(), days).stream())
+        .collect(Collectors.toMap(period -> period.name().key(), RetentionPeriod::end));
+  }
+
+  /**
+   * Gives the cause and the fix once for each kind of failure, as one key can affect many rows. The
+   * page itself reports the newest snapshot's failure.
+   */
+  private void warnOfOtherFailures(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {
     Set<String> explained =
-        new HashSet<>(newest.map(SnapshotPageReader::failureLabel).stream().toList());
+        new HashSet<>(newest.map(SnapshotRowReader::failureLabel).stream().toList());
     for (ExplainedException failure : failures) {
-      if (explained.add(failureLabel(failure))) {
+      if (explained.add(SnapshotRowReader.failureLabel(failure))) {
         notes.accept(
             "Warning: Not all snapshots can be read. " + Failures.messageAsSentence(failure));
       }
     }
-  }
-
-  private static String failureLabel(ExplainedException failure) {
-    if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
-      return "listed, but not found";
-    }
-    if (refusal.hasUnusableKmsKey()) {
-      return "KMS key unusable";
-    }
-    return refusal.status() == 403 ? "access denied" : "refused by S3";
-  }
-
-  /**
-   * What S3 has told about a snapshot and its receipt.
-   *
-   * @param problems the reasons why the snapshot doesn't count as verified
-   * @param failure why S3 hasn't told everything
-   */
-  private record Lookup(
-      Optional<BucketObject> stored,
-      Optional<Receipt> receipt,
-      List<String> problems,
-      Optional<ExplainedException> failure) {
-    static Lookup failed(Optional<BucketObject> stored, ExplainedException failure) {
-      return new Lookup(
-          stored, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
-    }
-  }
-
-  /** Returns nothing if the snapshot has been deleted since the listing. */
-  private Optional<Lookup> lookUp(ListedSnapshot listed, SnapshotExpiry expiry)
-      throws IOException, InterruptedException {
-    SnapshotName name = listed.name();
-    try {
-      Optional<BucketObject> found = catalog.findWithChecksum(name);
-      if (found.isEmpty()) {
-        return catalog.isListed(name)
-            ? Optional.of(
-                Lookup.failed(
-                    found, new ExplainedException(name.key() + ": " + SnapshotCatalog.NOT_SERVED)))
-            : Optional.empty();
-      }
-      List<String> problems = new ArrayList<>();
-      if (!found.get().isReadable()) {
-        problems.add("archived in " + found.get().storageClass());
-      }
-      Optional<Receipt> receipt =
-          !listed.hasReceipt() && expiry.mayHaveExpired(name) && expiry.isTaggedToExpire(name)
-              ? Optional.empty()
-              : new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {})
-                  .checkReceipt(name, found.get(), problems);
-      return Optional.of(new Lookup(found, receipt, problems, Optional.empty()));
-    } catch (BucketException failure) {
-      if (!failure.isPermanentDenial()) {
-        throw failure;
-      }
-      // The metadata doesn't need the KMS key.
-      return Optional.of(
-          Lookup.failed(
-              Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name)).flatMap(found -> found),
-              failure));
-    }
-  }
-
-  /**
-   * Returns a snapshot's row.
-   *
-   * @param labelIfNoExpiry the retention to show if no end can be calculated
-   */
-  private SnapshotPage.Entry entry(
-      RetentionPeriod period,
-      Lookup lookup,
-      SnapshotExpiry expiry,
-      Optional<LastAudit> audit,
-      String labelIfNoExpiry)
-      throws IOException, InterruptedException {
-    ListedSnapshot listed = period.snapshot();
-    Optional<BucketObject> stored = lookup.stored();
-    // Show "?" if the tag can't be read. Some S3-compatible stores don't support tags, and
-    // read-only credentials often can't read them.
-    Optional<String> tag =
-        Task.runOrEmptyOnPermanentFailure(() -> catalog.readRetentionTag(listed.name()))
-            .orElse(Optional.of("?"));
-    Instant end =
-        period.isExpiredByTag(tag)
-            ? RetentionTag.expiryTimeOf(period.expiryTag(), listed.storedAt(), expiry.days())
-            : expiry.expiryTime(period, tag);
-    boolean expires =
-        Duration.between(listed.storedAt(), end).toDays() < RetentionDays.FOR_EVER.longest();
-    return new SnapshotPage.Entry(
-        listed.name().key(),
-        stored
-            .map(object -> ObjectMetadata.takenAt(listed.name(), object))
-            .orElse(listed.name().scheduledAt()),
-        listed.name().isManual(),
-        stored.map(BucketObject::sizeBytes).orElse(listed.sizeBytes()),
-        listed.storageClass(),
-        tag.or(() -> period.tier().map(tier -> expires ? tier.tagValue() : labelIfNoExpiry)),
-        Optional.of(end).filter(_ -> expires),
-        lookup
-            .receipt()
-            .map(its -> its.content().raftIndex())
-            .or(() ->
-                stored.flatMap(
-                    object -> ObjectMetadata.number(object, ObjectMetadata.APPLIED_INDEX))),
-        stored.flatMap(BucketObject::clusterId),
-        audit
-            .flatMap(last -> last.summarizeDefectOf(listed))
-            .or(() -> lookup.problems().stream().findFirst()));
   }
 }

@@ -1,0 +1,175 @@
+package vaultsnapshot.recovery.listing;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Cores;
+import vaultsnapshot.core.catalog.LastAudit;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
+import vaultsnapshot.core.catalog.RetentionTag;
+import vaultsnapshot.core.catalog.RetentionTier;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotExpiry;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.Task;
+
+/**
+ * Reads one snapshot's row of a {@link SnapshotPage}.
+ *
+ * @param audit the last backup audit's result, if it could be read
+ * @param labelIfNoExpiry the retention to show if no expiry can be calculated
+ */
+record SnapshotRowReader(
+    SnapshotCatalog catalog,
+    SnapshotExpiry expiry,
+    Optional<LastAudit> audit,
+    String labelIfNoExpiry) {
+  /** The retention to show if S3 refuses to reveal it. */
+  static final String UNKNOWN_RETENTION = "?";
+
+  /**
+   * What S3 has told about a snapshot and its receipt.
+   *
+   * @param problems the reasons why the snapshot doesn't count as verified
+   * @param failure why S3 hasn't told everything
+   */
+  record Lookup(
+      Optional<BucketObject> stored,
+      Optional<Receipt> receipt,
+      List<String> problems,
+      Optional<ExplainedException> failure) {
+    static Lookup failed(Optional<BucketObject> stored, ExplainedException failure) {
+      return new Lookup(
+          stored, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
+    }
+
+    Optional<Long> raftIndex() {
+      if (receipt.isPresent()) {
+        return Optional.of(receipt.get().content().raftIndex());
+      }
+      return stored.flatMap(object -> ObjectMetadata.number(object, ObjectMetadata.APPLIED_INDEX));
+    }
+  }
+
+  /** A row's retention columns: the tag or tier, and the expiry time if there is one. */
+  private record ShownRetention(Optional<String> label, Optional<Instant> keptUntil) {}
+
+  static String failureLabel(ExplainedException failure) {
+    if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
+      return "listed, but not found";
+    }
+    if (refusal.hasUnusableKmsKey()) {
+      return "KMS key unusable";
+    }
+    return refusal.status() == 403 ? "access denied" : "refused by S3";
+  }
+
+  /** Returns nothing if the snapshot has been deleted since the listing. */
+  Optional<Lookup> lookUp(ListedSnapshot listed) throws IOException, InterruptedException {
+    SnapshotName name = listed.name();
+    try {
+      Optional<BucketObject> stored = catalog.findWithChecksum(name);
+      if (stored.isPresent()) {
+        return Optional.of(checkStored(listed, stored.get()));
+      }
+      if (!catalog.isListed(name)) {
+        return Optional.empty();
+      }
+      ExplainedException notServed =
+          new ExplainedException(name.key() + ": " + SnapshotCatalog.NOT_SERVED);
+      return Optional.of(Lookup.failed(Optional.empty(), notServed));
+    } catch (BucketException failure) {
+      if (!failure.isPermanentDenial()) {
+        throw failure;
+      }
+      // The metadata doesn't need the KMS key.
+      Optional<BucketObject> metadata =
+          Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name)).orElse(Optional.empty());
+      return Optional.of(Lookup.failed(metadata, failure));
+    }
+  }
+
+  private Lookup checkStored(ListedSnapshot listed, BucketObject stored)
+      throws IOException, InterruptedException {
+    List<String> problems = new ArrayList<>();
+    if (!stored.isReadable()) {
+      problems.add("archived in " + stored.storageClass());
+    }
+    Optional<Receipt> receipt = Optional.empty();
+    if (!hasReceiptExpiredFirst(listed)) {
+      StoredSnapshotCheck check = new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {});
+      receipt = check.checkReceipt(listed.name(), stored, problems);
+    }
+    return new Lookup(Optional.of(stored), receipt, problems, Optional.empty());
+  }
+
+  /** S3 deletes an expired snapshot and its receipt separately, so either can go first. */
+  private boolean hasReceiptExpiredFirst(ListedSnapshot listed) throws InterruptedException {
+    return !listed.hasReceipt()
+        && expiry.mayHaveExpired(listed.name())
+        && expiry.isTaggedToExpire(listed.name());
+  }
+
+  SnapshotPage.Entry readRow(ListedSnapshot listed, Lookup lookup)
+      throws IOException, InterruptedException {
+    SnapshotName name = listed.name();
+    ShownRetention retention = readRetention(expiry.periodOf(name));
+
+    Optional<BucketObject> stored = lookup.stored();
+    Instant takenAt =
+        stored.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.scheduledAt());
+    long sizeBytes = stored.map(BucketObject::sizeBytes).orElse(listed.sizeBytes());
+    Optional<String> clusterId = stored.flatMap(BucketObject::clusterId);
+    Optional<String> defect = audit.flatMap(last -> last.summarizeDefectOf(listed));
+    Optional<String> unverifiedReason = defect.or(() -> lookup.problems().stream().findFirst());
+
+    return new SnapshotPage.Entry(
+        name.key(),
+        takenAt,
+        name.isManual(),
+        sizeBytes,
+        listed.storageClass(),
+        retention.label(),
+        retention.keptUntil(),
+        lookup.raftIndex(),
+        clusterId,
+        unverifiedReason);
+  }
+
+  private ShownRetention readRetention(RetentionPeriod period)
+      throws IOException, InterruptedException {
+    Optional<Optional<String>> unlessRefused =
+        Task.runOrEmptyOnPermanentFailure(() -> catalog.readRetentionTag(period.name()));
+    if (unlessRefused.isEmpty()) {
+      // Some S3-compatible stores don't support tags, and read-only credentials often can't read
+      // them.
+      return new ShownRetention(Optional.of(UNKNOWN_RETENTION), Optional.empty());
+    }
+
+    Optional<String> tag = unlessRefused.get();
+    Instant storedAt = period.snapshot().storedAt();
+    Instant end =
+        period.isExpiredByTag(tag)
+            ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())
+            : expiry.expiryTime(period, tag);
+    boolean expires = Duration.between(storedAt, end).toDays() < RetentionDays.FOR_EVER.longest();
+    if (expires) {
+      Optional<String> tier = period.tier().map(RetentionTier::tagValue);
+      return new ShownRetention(tag.or(() -> tier), Optional.of(end));
+    }
+    // The newest snapshots have no tier, and show no label.
+    Optional<String> label = period.tier().map(_ -> labelIfNoExpiry);
+    return new ShownRetention(tag.or(() -> label), Optional.empty());
+  }
+}
