@@ -25,6 +25,15 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * Decides which of a snapshot's data is restored to another cluster: everything that the target
  * cluster supports and that is safe for the restore's purpose (a move, a test copy or an isolated
  * server). All other data is removed and listed in the report.
+ *
+ * <ul>
+ *   <li>Every restore loses what the target can't run: mounts without a plugin, and namespaces in
+ *       Vault Community.
+ *   <li>Every {@linkplain #isCopy copy} also loses tokens, leases, static roles, and namespaces
+ *       with their own unseal keys.
+ *   <li>An {@linkplain #isIsolated isolated} copy also loses the plugin catalog, login MFA, and all
+ *       mounts that could contact external systems.
+ * </ul>
  */
 record DataFilter(
     OpenSnapshot snapshot,
@@ -42,62 +51,110 @@ record DataFilter(
 
   private record KeptMount(String namespace, Mount mount) {}
 
+  /**
+   * A namespace whose mounts are filtered.
+   *
+   * @param isSameProduct whether the target has the mounts that the source server made by itself,
+   *     such as {@code sys/}
+   * @param needsVaultFormat whether the target reads a mount table only from a single entry
+   */
+  private record MountScope(
+      String path, String storagePrefix, boolean isSameProduct, boolean needsVaultFormat) {
+    static MountScope root(OpenSnapshot target, boolean isSameProduct) {
+      return new MountScope("", "", isSameProduct, new MountTables(target, "").areSingleEntries());
+    }
+
+    /** Child namespaces are only restored from OpenBao to OpenBao. */
+    static MountScope child(String path, String storagePrefix) {
+      return new MountScope(
+          path, storagePrefix, /* isSameProduct= */ true, /* needsVaultFormat= */ false);
+    }
+  }
+
+  /**
+   * Adds the removals and conversions to {@code changes}. Each step needs the one before it: the
+   * plugin catalog decides what is reported for a mount, and the mounts decide which entries stay.
+   *
+   * @param target a snapshot of the target cluster
+   */
   void applyFor(OpenSnapshot target) throws IOException {
     ServerVersion server = ServerVersion.of(target);
-    boolean sameProduct = server.isOpenBao() == ServerVersion.of(snapshot).isOpenBao();
+    boolean isSameProduct = server.isOpenBao() == ServerVersion.of(snapshot).isOpenBao();
     Optional<ProductConversion> conversion =
-        sameProduct
+        isSameProduct
             ? Optional.empty()
             : Optional.of(new ProductConversion(server, changes, report));
-    if (purpose == Purpose.ISOLATED) {
-      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
-      changes.remove("core/plugin-runtime-catalog/");
-      if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
-        report.addLeftOut(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
-      }
+
+    if (isIsolated()) {
+      removePluginCatalog();
     } else if (conversion.isPresent()) {
       conversion.get().convertCatalog(snapshot);
     }
-    if (purpose != Purpose.MOVE) {
-      report.addLeftOut(
-          "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
-    }
-    Map<String, KeptMount> kept = filterNamespaces(server);
-    kept.putAll(filterMounts("", "", new MountTables(target, "").areSingleEntries(), sameProduct));
+
+    Map<String, KeptMount> kept = filterChildNamespaces(server);
+    kept.putAll(filterMounts(MountScope.root(target, isSameProduct)));
     for (KeptMount each : kept.values()) {
       conversion.ifPresent(products ->
           products.reportUnsupportedTuning(each.mount(), each.namespace() + each.mount().path()));
     }
+
     filterEntries(kept, conversion);
   }
 
-  private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
+  /** Returns whether the source cluster keeps running. An isolated server is a copy too. */
+  private boolean isCopy() {
+    return purpose != Purpose.MOVE;
+  }
+
+  private boolean isIsolated() {
+    return purpose == Purpose.ISOLATED;
+  }
+
+  private void removePluginCatalog() {
+    changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+    changes.remove("core/plugin-runtime-catalog/");
+    if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
+      report.addLeftOut(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
+    }
+  }
+
+  /**
+   * Filters the namespaces below the root, and returns their remaining mounts by storage prefix.
+   */
+  private Map<String, KeptMount> filterChildNamespaces(ServerVersion server) throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
     Set<String> keptPrefixes = new HashSet<>();
     for (Map.Entry<String, String> namespace :
         Namespace.storagePrefixesByPath(snapshot).entrySet()) {
       String path = namespace.getKey();
+      String storagePrefix = namespace.getValue();
       if (!server.isOpenBao()) {
         report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
         orphans.addLeftOut(path);
-      } else if (!Namespace.hasSeparateKeyring(snapshot, namespace.getValue())) {
-        keptPrefixes.add(namespace.getValue());
-        kept.putAll(filterMounts(path, namespace.getValue(), false, true));
-      } else if (purpose == Purpose.MOVE) {
-        report.addManualStep(
-            "After the restore, unseal these namespaces with their own keys", path);
-      } else {
+      } else if (!Namespace.hasSeparateKeyring(snapshot, storagePrefix)) {
+        keptPrefixes.add(storagePrefix);
+        kept.putAll(filterMounts(MountScope.child(path, storagePrefix)));
+      } else if (isCopy()) {
         // A copy must not get leases and static roles, and they can't be found without the
         // namespace's own unseal keys. So leave out the whole namespace.
         report.addLeftOut("Namespaces with their own unseal keys", path);
         orphans.addLeftOut(path);
+      } else {
+        report.addManualStep(
+            "After the restore, unseal these namespaces with their own keys", path);
       }
     }
-    if (server.isOpenBao() && purpose == Purpose.MOVE) {
-      return kept;
+    if (isCopy() || !server.isOpenBao()) {
+      removeNamespacesExcept(keptPrefixes);
     }
-    // Remove every namespace that isn't kept. Find the namespaces by their storage keys, which also
-    // reveal those whose parent namespace can't be decrypted.
+    return kept;
+  }
+
+  /**
+   * Finds the namespaces by their storage keys, which also reveal those whose parent namespace
+   * can't be decrypted.
+   */
+  private void removeNamespacesExcept(Set<String> keptPrefixes) {
     for (String key : snapshot.coreEntries().keySet()) {
       String prefix = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (key.contains(Namespace.CHILD_RECORDS_PREFIX) && !keptPrefixes.contains(prefix)) {
@@ -105,52 +162,65 @@ record DataFilter(
         changes.remove(prefix);
       }
     }
-    return kept;
   }
 
   /**
    * Removes the mounts of one namespace that the target cluster can't or must not run, and returns
    * the remaining mounts by storage prefix.
    */
-  private Map<String, KeptMount> filterMounts(
-      String namespace, String prefix, boolean vaultsForm, boolean sameProduct) throws IOException {
-    Map<String, KeptMount> kept = new HashMap<>();
+  private Map<String, KeptMount> filterMounts(MountScope scope) throws IOException {
+    String prefix = scope.storagePrefix();
     MountTables tables = new MountTables(snapshot, prefix);
     List<Mount> mounts = tables.mounts();
+
+    Map<String, KeptMount> kept = new HashMap<>();
     for (Mount mount : mounts) {
-      String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
-      if ((sameProduct && !mount.isUserMounted()) || canRun(mount)) {
-        kept.put(prefix + mount.storagePrefix(), new KeptMount(namespace, mount));
-        if (purpose == Purpose.COPY
-            && !mount.isAuthMethod()
-            && mount.isUserMounted()
-            && !mount.isSelfContained()) {
-          report.addManualStep(
-              "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
-              namespace + mount.path());
-        }
-        if (mount.isUserMounted() && !mount.needsNoCatalogEntry()) {
-          checkPlugin(Plugin.of(mount), namespace + mount.path());
-        }
-        continue;
-      }
-      changes.remove(prefix + mount.storagePrefix());
-      orphans.addLeftOut(namespace + mount.path());
-      changes.remove(prefix + "sys/" + LEASES + mount.path());
-      if (mount.isUserMounted()) {
-        report.addLeftOut(
-            purpose == Purpose.ISOLATED
-                ? CONTACTS_EXTERNAL_HEADING
-                : "Mounts that this cluster has no plugin for",
-            name);
+      boolean isPartOfTarget = scope.isSameProduct() && !mount.isUserMounted();
+      if (isPartOfTarget || canRun(mount)) {
+        kept.put(prefix + mount.storagePrefix(), new KeptMount(scope.path(), mount));
+        reportRequirements(mount, scope.path() + mount.path());
+      } else {
+        removeMount(scope, mount);
       }
     }
-    if (purpose != Purpose.MOVE) {
+    if (isCopy()) {
       removeTokens(prefix, mounts);
     }
+
     mounts.removeIf(mount -> !kept.containsKey(prefix + mount.storagePrefix()));
-    new MountTableWriter(tables, changes).write(mounts, vaultsForm);
+    new MountTableWriter(tables, changes).write(mounts, scope.needsVaultFormat());
     return kept;
+  }
+
+  private void reportRequirements(Mount kept, String path) throws IOException {
+    if (!kept.isUserMounted()) {
+      return;
+    }
+    boolean isConnectedEngine = !kept.isAuthMethod() && !kept.isSelfContained();
+    if (purpose == Purpose.COPY && isConnectedEngine) {
+      report.addManualStep(
+          "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
+          path);
+    }
+    if (!kept.needsNoCatalogEntry()) {
+      pluginRequirements().reportFor(Plugin.of(kept), path);
+    }
+  }
+
+  private PluginRequirements pluginRequirements() {
+    return new PluginRequirements(snapshot, plugins, changes, report);
+  }
+
+  private void removeMount(MountScope scope, Mount mount) {
+    String path = scope.path() + mount.path();
+    changes.remove(scope.storagePrefix() + mount.storagePrefix());
+    orphans.addLeftOut(path);
+    changes.remove(scope.storagePrefix() + "sys/" + LEASES + mount.path());
+    if (mount.isUserMounted()) {
+      String reason =
+          isIsolated() ? CONTACTS_EXTERNAL_HEADING : "Mounts that this cluster has no plugin for";
+      report.addLeftOut(reason, "%s (%s)".formatted(path, mount.type()));
+    }
   }
 
   /**
@@ -163,10 +233,12 @@ record DataFilter(
     mounts.stream()
         .filter(mount -> mount.typeWithoutNsPrefix().equals("cubbyhole"))
         .forEach(mount -> changes.remove(prefix + mount.storagePrefix()));
+    report.addLeftOut(
+        "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
   }
 
   private boolean canRun(Mount mount) {
-    if (purpose == Purpose.ISOLATED) {
+    if (isIsolated()) {
       return mount.isSelfContained();
     }
     // The target can also run an external plugin that only the snapshot registers, because the
@@ -176,46 +248,6 @@ record DataFilter(
         || !plugins.versions(mount.plugin()).isEmpty()
         || snapshot.coreEntries().containsKey(registration)
         || !snapshot.coreKeysUnder(registration + "/").isEmpty();
-  }
-
-  /**
-   * Returns the plugin in the version that the snapshot's catalog pins. If there is no pin, or the
-   * pin isn't restored, returns the plugin unchanged.
-   */
-  private Plugin withPinnedVersion(Plugin plugin) throws IOException {
-    String pin = Plugin.PINS + plugin.name();
-    if (changes.isRemovedOrReplaced(pin)) {
-      return plugin;
-    }
-    return snapshot
-        .coreJson(pin)
-        .flatMap(entry -> Json.text(entry, "version"))
-        .map(version -> new Plugin(plugin.name(), version))
-        .orElse(plugin);
-  }
-
-  private void checkPlugin(Plugin mounted, String path) throws IOException {
-    Plugin plugin = withPinnedVersion(mounted);
-    Optional<String> file =
-        snapshot
-            .coreJson(plugin.registration())
-            .flatMap(entry -> Json.printableText(entry, "command"));
-    if (file.isPresent() && plugins.has(plugin)) {
-      report.addExternalRequirement(
-          "Each node needs the binary of the registered plugin %s, used by"
-              .formatted(plugin.title()),
-          path);
-    } else if (file.isPresent() && !changes.isRemovedOrReplaced(plugin.registration())) {
-      report.addManualStep(
-          "Install the plugin %s on each node with the file name %s. It is used by"
-              .formatted(plugin.title(), file.get()),
-          path);
-    } else if (!plugins.has(plugin)) {
-      report.addManualStep(
-          "Install the plugin %s on each node and register it. It is used by"
-              .formatted(plugin.title()),
-          path);
-    }
   }
 
   private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
@@ -237,11 +269,11 @@ record DataFilter(
       throws IOException {
     String key = reader.key();
     orphans.filterRateLimit(reader);
-    if (purpose == Purpose.MOVE) {
+    if (!isCopy()) {
       orphans.reportIfOrphanedLease(key);
     }
-    Matcher folder = MOUNT_PREFIX.matcher(key);
-    KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
+    Matcher mountPrefix = MOUNT_PREFIX.matcher(key);
+    KeptMount owner = mountPrefix.lookingAt() ? kept.get(mountPrefix.group()) : null;
     if (owner == null) {
       conversion.ifPresent(products -> products.convertOther(key));
       return;
@@ -250,19 +282,20 @@ record DataFilter(
         new MountEntry(
             owner.mount(),
             owner.namespace() + owner.mount().path(),
-            folder.group(),
-            key.substring(folder.end()),
+            mountPrefix.group(),
+            key.substring(mountPrefix.end()),
             () -> snapshot.keyring().decrypt(key, reader.value()));
     if (entry.is("database", "config/")) {
       JsonObject connection = entry.json();
-      checkPlugin(
-          new Plugin(
-              "database/" + Json.text(connection, "plugin_name").orElse(""),
-              Json.text(connection, "plugin_version").orElse("")),
-          entry.pathIn("config/"));
+      pluginRequirements()
+          .reportFor(
+              new Plugin(
+                  "database/" + Json.text(connection, "plugin_name").orElse(""),
+                  Json.text(connection, "plugin_version").orElse("")),
+              entry.pathIn("config/"));
     }
-    if (purpose != Purpose.MOVE) {
-      filterUnlessMove(owner.namespace(), entry);
+    if (isCopy()) {
+      removeIfUnsafeInCopy(owner.namespace(), entry);
     }
     if (conversion.isPresent()) {
       conversion.get().convert(entry);
@@ -274,7 +307,7 @@ record DataFilter(
    * copy would delete the source cluster's database and cloud users, or change their passwords. An
    * isolated copy also loses its login MFA, which can contact external systems.
    */
-  private void filterUnlessMove(String namespace, MountEntry entry) {
+  private void removeIfUnsafeInCopy(String namespace, MountEntry entry) {
     if (entry.is("system", LEASES)) {
       changes.remove(entry.storagePrefix() + "expire/");
       // Report only the first segments of the lease's path, because the rest differs for each user
@@ -288,7 +321,7 @@ record DataFilter(
             "Static roles, which would rotate passwords that the source cluster uses",
             entry.mountPath() + "static-roles/");
       }
-    } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {
+    } else if (isIsolated() && entry.is("system", "login-mfa/")) {
       changes.remove(entry.key());
       report.addLeftOut(CONTACTS_EXTERNAL_HEADING, namespace + "identity/mfa/");
     }

@@ -1,0 +1,66 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * Reports what the user must do so that the target cluster can run a plugin.
+ *
+ * @param plugins the target cluster's plugin catalog
+ * @param changes the changes to the snapshot. They must already include those to its plugin
+ *     catalog, because a pin or registration that isn't restored doesn't count
+ */
+record PluginRequirements(
+    OpenSnapshot snapshot, Plugin.Catalog plugins, ChangedEntries changes, RewriteReport report) {
+
+  /** Reports the requirements of the plugin that a mount or database connection at a path uses. */
+  void reportFor(Plugin used, String path) throws IOException {
+    Plugin plugin = withPinnedVersion(used);
+    Optional<String> binary =
+        snapshot
+            .coreJson(plugin.registration())
+            .flatMap(entry -> Json.printableText(entry, "command"));
+
+    if (plugins.has(plugin)) {
+      // A plugin without a binary is built in, and needs nothing.
+      if (binary.isPresent()) {
+        report.addExternalRequirement(
+            "Each node needs the binary of the registered plugin %s, used by"
+                .formatted(plugin.title()),
+            path);
+      }
+      return;
+    }
+    boolean isRegistrationRestored =
+        binary.isPresent() && !changes.isRemovedOrReplaced(plugin.registration());
+    if (isRegistrationRestored) {
+      report.addManualStep(
+          "Install the plugin %s on each node with the file name %s. It is used by"
+              .formatted(plugin.title(), binary.get()),
+          path);
+    } else {
+      report.addManualStep(
+          "Install the plugin %s on each node and register it. It is used by"
+              .formatted(plugin.title()),
+          path);
+    }
+  }
+
+  /**
+   * Returns the plugin in the version that the snapshot's catalog pins. If there is no pin, or the
+   * pin isn't restored, returns the plugin unchanged.
+   */
+  private Plugin withPinnedVersion(Plugin plugin) throws IOException {
+    String pin = Plugin.PINS + plugin.name();
+    if (changes.isRemovedOrReplaced(pin)) {
+      return plugin;
+    }
+    return snapshot
+        .coreJson(pin)
+        .flatMap(entry -> Json.text(entry, "version"))
+        .map(version -> new Plugin(plugin.name(), version))
+        .orElse(plugin);
+  }
+}
