@@ -263,11 +263,15 @@ final class ArchitectureTest {
             .map(JavaClass::getSimpleName)
             .collect(Collectors.toSet());
 
-    // These open only snapshots that they have just taken or written. SnapshotMerge also repeats
-    // the comparison of keys, with the snapshot that it merges into.
+    // These open only snapshots that they have just taken or written. MergeSourceCheck repeats
+    // the comparison of keys, with the snapshot that is merged into.
     assertThat(callers)
         .containsExactlyInAnyOrder(
-            "PauseRunner", "PausedRestore", "SnapshotMerge", "TemporaryServer");
+            "MergeSourceCheck",
+            "MergeVerification",
+            "PauseRunner",
+            "PausedRestore",
+            "TemporaryServer");
   }
 
   @Test
