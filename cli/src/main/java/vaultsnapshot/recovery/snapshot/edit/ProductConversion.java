@@ -220,7 +220,8 @@ final class ProductConversion {
 
   private void convertPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json();
-    for (String word : PolicyText.of(policy).unknownTo(target.isOpenBao())) {
+    PolicyText text = PolicyText.of(policy);
+    for (String word : target.isOpenBao() ? text.unknownToOpenBao() : text.unknownToVault()) {
       report.addRefusedPolicy(
           "These policies contain '%1$s', which %2$s can't parse, so it will reject tokens that use them. Rewrite them without '%1$s'. To read their text, run 'vault-snapshot open' with %3$s on your PATH"
               .formatted(word, target, target.isOpenBao() ? "Vault" : "OpenBao"),

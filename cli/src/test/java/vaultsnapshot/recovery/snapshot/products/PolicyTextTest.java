@@ -83,8 +83,8 @@ final class PolicyTextTest {
       lines.add(random.nextInt(4), "expiration = \"2030-01-01\"");
       PolicyText text = policy("path \"denied_parameters\" {" + String.join("\n", lines) + "}");
 
-      assertThat(text.unknownTo(false)).as(text.rules()).containsExactly("expiration");
-      assertThat(text.unknownTo(true)).as(text.rules()).isEmpty();
+      assertThat(text.unknownToVault()).as(text.rules()).containsExactly("expiration");
+      assertThat(text.unknownToOpenBao()).as(text.rules()).isEmpty();
       assertThat(text.hasBlock("control_group")).as(text.rules()).isFalse();
     }
   }
@@ -129,7 +129,7 @@ final class PolicyTextTest {
                   + "}");
       assertThat(text.hasBlock("control_group")).as(comment).isEqualTo(hasGroup);
       assertThat(text.hasTemplate()).as(comment).isFalse();
-      assertThat(text.unknownTo(false)).as(comment).isEmpty();
+      assertThat(text.unknownToVault()).as(comment).isEmpty();
     }
   }
 
