@@ -17,23 +17,32 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * rewrite the whole file, which loses its comments or layout.
  */
 public final class Toml {
+  /** Matches the next token. */
   private static final Pattern TOKEN =
       Pattern.compile(
           """
-          (?<ignored> [\\ \\t]++ | \\#[^\\r\\n]*+ )
-          | "{3} (?: [^"\\\\]++ | \\\\. | "(?!"") )*+ "{3,5} | '{3} (?: [^']++ | '(?!'') )*+ '{3,5}
-          | " (?: [^"\\\\\\n]++ | \\\\. )*+ " | ' [^'\\n]*+ '
-          | [\\w+:-]++ | [\\[\\]{}=,.] | (?<newline> \\r?\\n | \\z )
+          (?<ignored> [\\ \\t]++ | \\#[^\\r\\n]*+ )            # spaces, or a comment
+          | "{3} (?: [^"\\\\]++ | \\\\. | "(?!"") )*+ "{3,5}   # a multi-line string
+          | '{3} (?: [^']++ | '(?!'') )*+ '{3,5}               # the same, without escapes
+          | " (?: [^"\\\\\\n]++ | \\\\. )*+ "                  # a string on one line
+          | ' [^'\\n]*+ '                                      # the same, without escapes
+          | [\\w+:-]++                                         # a word: a key, number or date
+          | [\\[\\]{}=,.]                                      # punctuation
+          | (?<newline> \\r?\\n )
           """,
           Pattern.COMMENTS | Pattern.DOTALL);
-  private static final Pattern ESCAPE =
-      Pattern.compile("\\\\(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}|\\s++|.)");
 
-  // The following patterns match a statement's token kinds: s for a string, and w for a word.
+  // The following patterns match a statement's token kinds: s for a string, and w for a word. For
+  // example, the kinds of a.b = ["x", 1] are w.w=[s,w].
   private static final String KEY = "[sw](?:\\.[sw])*+";
   private static final Pattern HEADER = Pattern.compile("\\[{1,2}" + KEY + "]{1,2}");
   private static final Pattern PAIR = Pattern.compile(KEY + "=.+");
-  private static final Pattern MISSING_COMMA = Pattern.compile("[sw\\]}][s\\[{]|[s\\]}]w");
+  private static final String END_OF_VALUE = "[sw\\]}]";
+  private static final String START_OF_VALUE = "[sw\\[{]";
+
+  /** Matches two values in a row, except two words, which can be a date and its time. */
+  private static final Pattern MISSING_COMMA =
+      Pattern.compile("(?!ww)" + END_OF_VALUE + START_OF_VALUE);
 
   /** A string, a word, or punctuation such as a bracket. */
   public record Token(int start, int end, String source) {
@@ -46,16 +55,22 @@ public final class Toml {
      * Returns the token's text. For a string, the quotes are removed and the escapes are resolved.
      */
     String text() {
-      if (!kind().equals("s")) {
-        return source;
-      }
-      int quotes = source.startsWith("\"\"\"") || source.startsWith("'''") ? 3 : 1;
-      String inner = source.substring(quotes, source.length() - quotes).replaceFirst("^\r?\n", "");
-      return source.startsWith("'")
-          ? inner
-          : ESCAPE
-              .matcher(inner)
-              .replaceAll(found -> Matcher.quoteReplacement(unescape(found.group(1))));
+      return kind().equals("s") ? TomlStrings.unquote(source) : source;
+    }
+  }
+
+  /**
+   * A table header or a key-value pair. An empty line or a comment has no tokens.
+   *
+   * @param end the offset at which its last line ends, before the line break
+   */
+  private record Statement(List<Token> tokens, int end) {
+    String kinds() {
+      return tokens.stream().map(Token::kind).collect(Collectors.joining());
+    }
+
+    int start() {
+      return tokens.getFirst().start();
     }
   }
 
@@ -77,81 +92,95 @@ public final class Toml {
   public Toml(String name, String text) throws InvalidInputException {
     this.name = name;
     this.text = text;
+
     List<String> table = List.of();
-    List<Token> statement = new ArrayList<>();
-    Matcher token = TOKEN.matcher(text);
-    int depth = 0;
-    for (int at = 0; at <= text.length(); at = Math.max(token.end(), at + 1)) {
-      if (!token.region(at, text.length()).lookingAt()) {
-        throw invalid(at, "has an unexpected character or quote, so it isn't valid TOML");
-      } else if (token.group("newline") != null) {
-        if (depth == 0 && !statement.isEmpty()) {
-          table = parseStatement(table, List.copyOf(statement));
-          tableEnds.put(table, at);
-          statement.clear();
-        }
-      } else if (token.group("ignored") == null) {
-        statement.add(new Token(at, token.end(), token.group()));
-        depth += "[{".contains(token.group()) ? 1 : "]}".contains(token.group()) ? -1 : 0;
+    int position = 0;
+    while (position < text.length()) {
+      Statement statement = readStatement(position);
+      position = statement.end() + 1;
+      if (statement.tokens().isEmpty()) {
+        continue;
       }
-    }
-    if (!statement.isEmpty()) {
-      throw invalid(statement.getFirst().start(), "has brackets that don't match");
+      if (HEADER.matcher(statement.kinds()).matches()) {
+        table = parseHeader(statement);
+      } else {
+        storePair(table, statement);
+      }
+      tableEnds.put(table, statement.end());
     }
   }
 
-  /**
-   * Parses one table header or key-value pair, and returns the table that the next statement
-   * belongs to.
-   */
-  private List<String> parseStatement(List<String> table, List<Token> statement)
-      throws InvalidInputException {
-    int start = statement.getFirst().start();
-    String kinds = statement.stream().map(Token::kind).collect(Collectors.joining());
-    if (HEADER.matcher(kinds).matches()) {
-      List<String> next = names(statement).toList();
-      if (tableEnds.containsKey(next) && !kinds.startsWith("[[")) {
-        throw invalid(start, "repeats a table");
+  /** Reads the tokens up to the next line break that is outside all brackets. */
+  private Statement readStatement(int start) throws InvalidInputException {
+    List<Token> tokens = new ArrayList<>();
+    Matcher next = TOKEN.matcher(text);
+    int depth = 0;
+    int position = start;
+    while (position < text.length()) {
+      if (!next.region(position, text.length()).lookingAt()) {
+        throw invalid(position, "has an unexpected character or quote, so it isn't valid TOML");
       }
-      return next;
+      boolean isLineBreak = next.group("newline") != null;
+      if (isLineBreak && depth == 0) {
+        break;
+      }
+      if (!isLineBreak && next.group("ignored") == null) {
+        tokens.add(new Token(position, next.end(), next.group()));
+        depth += changeOfDepth(next.group());
+      }
+      position = next.end();
     }
-    Matcher comma = MISSING_COMMA.matcher(kinds);
-    boolean lacksComma = comma.find();
-    if (lacksComma || !PAIR.matcher(kinds).matches()) {
-      throw invalid(
-          lacksComma ? statement.get(comma.start()).end() : start,
-          "has a syntax error (expected KEY = VALUE, with commas between list items)");
+    if (depth != 0) {
+      throw invalid(tokens.getFirst().start(), "has brackets that don't match");
     }
-    int sign = kinds.indexOf('=');
-    List<String> path = Stream.concat(table.stream(), names(statement.subList(0, sign))).toList();
-    if (values.put(path, statement.subList(sign + 1, statement.size())) != null) {
-      throw invalid(start, "repeats a key");
+    return new Statement(List.copyOf(tokens), position);
+  }
+
+  private static int changeOfDepth(String token) {
+    return switch (token) {
+      case "[", "{" -> 1;
+      case "]", "}" -> -1;
+      default -> 0;
+    };
+  }
+
+  /** Returns the path of the table that a header begins. */
+  private List<String> parseHeader(Statement header) throws InvalidInputException {
+    List<String> table = names(header.tokens()).toList();
+    boolean isArrayOfTables = header.kinds().startsWith("[[");
+    if (tableEnds.containsKey(table) && !isArrayOfTables) {
+      throw invalid(header.start(), "repeats a table");
     }
     return table;
+  }
+
+  private void storePair(List<String> table, Statement pair) throws InvalidInputException {
+    List<Token> tokens = pair.tokens();
+    String kinds = pair.kinds();
+    String syntaxError =
+        "has a syntax error (expected KEY = VALUE, with commas between list items)";
+    Matcher missingComma = MISSING_COMMA.matcher(kinds);
+    if (missingComma.find()) {
+      throw invalid(tokens.get(missingComma.start()).end(), syntaxError);
+    }
+    if (!PAIR.matcher(kinds).matches()) {
+      throw invalid(pair.start(), syntaxError);
+    }
+
+    int sign = kinds.indexOf('=');
+    List<String> path = Stream.concat(table.stream(), names(tokens.subList(0, sign))).toList();
+    if (values.put(path, tokens.subList(sign + 1, tokens.size())) != null) {
+      throw invalid(pair.start(), "repeats a key");
+    }
   }
 
   private static Stream<String> names(List<Token> key) {
     return key.stream().filter(token -> "sw".contains(token.kind())).map(Token::text);
   }
 
-  private static String unescape(String escape) {
-    int control = "btnfr".indexOf(escape);
-    if (escape.isBlank()) {
-      return "";
-    } else if (escape.matches("[uU].+")) {
-      return Character.toString(Integer.parseInt(escape.substring(1), 16));
-    }
-    return control < 0 ? escape : "\b\t\n\f\r".substring(control, control + 1);
-  }
-
+  /** Returns a text as a TOML string. */
   public static String quote(String text) {
-    return Pattern.compile("[\"\\\\]|\\p{Cntrl}")
-        .matcher(text)
-        .replaceAll(found ->
-            found.group().charAt(0) < ' '
-                ? "\\\\u%04x".formatted((int) found.group().charAt(0))
-                : "\\\\$0")
-        .transform(escaped -> '"' + escaped + '"');
+    return TomlStrings.quote(text);
   }
 
   String text() {
@@ -211,13 +240,18 @@ public final class Toml {
     }
     String header = "[" + String.join(".", table) + "]";
     for (var other : values.entrySet()) {
-      int shared = Math.min(other.getKey().size(), table.size());
-      if (other.getKey().subList(0, shared).equals(table.subList(0, shared))) {
+      // A dotted key or an inline table may already define the table. A header would repeat it.
+      if (isEitherPrefixOfOther(other.getKey(), table)) {
         throw invalid(other.getValue().getFirst().start(), "must be in a table " + header);
       }
     }
     String gap = lineBreak().repeat(text.endsWith("\n") ? 1 : 2);
     return replace(text.length(), text.length(), gap + header + line + lineBreak());
+  }
+
+  private static boolean isEitherPrefixOfOther(List<String> one, List<String> other) {
+    int shared = Math.min(one.size(), other.size());
+    return one.subList(0, shared).equals(other.subList(0, shared));
   }
 
   InvalidInputException invalid(int position, String problem) {
