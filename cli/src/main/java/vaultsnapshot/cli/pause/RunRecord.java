@@ -8,15 +8,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.saved.JsonFile;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.login.TokenStatus;
@@ -28,21 +25,41 @@ import vaultsnapshot.recovery.plan.RunResult.Status;
  * The JSON record of a run's plan and result, whether or not the run succeeds. {@code --json}
  * prints it. A run with a pause also saves it next to the pause's backup of the cluster, because
  * Vault's audit log doesn't show what a pause writes.
+ *
+ * <p>A command has one record, which {@link #close} prints in whatever {@link Stage} it has
+ * reached. If the command applies several plans, the record describes the last.
  */
 public final class RunRecord implements AutoCloseable {
-  private static final Pattern UNCHANGED =
-      Pattern.compile(
-          "The cluster was not changed|[Nn]othing was changed|this command changed nothing");
-
   private final CommandContext context;
   private final Operation operation;
   private final boolean isPrinted;
 
-  private Optional<PlanReport> report = Optional.empty();
-  private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
-  private JsonObject runMetadata = new JsonObject();
-  private Optional<Path> file = Optional.empty();
+  /** The runners of all plans of this command. */
   private final List<PlanRunner> runners = new ArrayList<>();
+
+  private Optional<PlanReport> report = Optional.empty();
+  private Stage stage = new Stage.Planning();
+  private boolean hasStarted;
+
+  /** The fields that the JSON adds to the result, in the order in which they were recorded. */
+  private JsonObject runMetadata = new JsonObject();
+
+  /** The saved record of a run with a pause, until {@link #finish} has added the result to it. */
+  private Optional<Path> file = Optional.empty();
+
+  /** How far the command has come, which decides the result in the JSON. */
+  private sealed interface Stage {
+    record Planning() implements Stage {}
+
+    /** After {@link #endDryRun}. */
+    record DryRunEnded() implements Stage {}
+
+    /** After {@link #start}. A record stays in this stage if the process is killed. */
+    record Writing() implements Stage {}
+
+    /** After {@link #finish}, which a declined or outdated plan reaches without any writing. */
+    record Finished(RunResult result) implements Stage {}
+  }
 
   public RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
     this.context = context;
@@ -68,9 +85,13 @@ public final class RunRecord implements AutoCloseable {
 
   /** Ends a dry run, whose record has no result. */
   public void endDryRun() {
-    result = Optional.empty();
+    stage = new Stage.DryRunEnded();
   }
 
+  /**
+   * Records who applies an approved plan, and when. It discards the metadata of an earlier plan, so
+   * call it before you record this plan's backup or revert command.
+   */
   public void start(TokenStatus token) {
     runMetadata =
         Json.of(
@@ -82,12 +103,13 @@ public final class RunRecord implements AutoCloseable {
             Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
             "startedAt",
             now());
-    result = Optional.of(RunResult.of(Status.UNFINISHED));
+    stage = new Stage.Writing();
+    hasStarted = true;
   }
 
   /** Returns whether a plan was approved, so that the command may have written to the cluster. */
   public boolean hasStarted() {
-    return runMetadata.has("startedAt");
+    return hasStarted;
   }
 
   public void recordRevertCommand(String command, Path directory) {
@@ -98,6 +120,7 @@ public final class RunRecord implements AutoCloseable {
     runMetadata.addProperty("backupError", message);
   }
 
+  /** Makes {@link #hasSentWrites} include this runner's writes, even while it runs. */
   public void watch(PlanRunner runner) {
     runners.add(runner);
   }
@@ -116,18 +139,7 @@ public final class RunRecord implements AutoCloseable {
    * earlier plans.
    */
   public ExplainedException correctUnchangedClaim(ExplainedException refusal) {
-    Matcher claim = UNCHANGED.matcher(refusal.getMessage());
-    if (!hasSentWrites() || !claim.find()) {
-      return refusal;
-    }
-    String message =
-        claim.replaceAll(found ->
-            (Character.isUpperCase(found.group().charAt(0)) ? "Only" : "only")
-                + " the writes reported above were made");
-    // Keep the exception type, which decides the exit code.
-    return refusal instanceof InvalidInputException
-        ? new InvalidInputException(message)
-        : new ExplainedException(message, refusal);
+    return hasSentWrites() ? UnchangedClaim.correct(refusal) : refusal;
   }
 
   /**
@@ -140,26 +152,29 @@ public final class RunRecord implements AutoCloseable {
     JsonFile.write(file.get(), document());
   }
 
-  /** Deletes the saved JSON record, after a pause that wrote nothing to the cluster. */
+  /** Reverses {@link #saveBeside}, after a pause that wrote nothing to the cluster. */
   void deleteFile() throws IOException {
     Files.deleteIfExists(file.orElseThrow());
     file = Optional.empty();
     runMetadata.remove("backup");
   }
 
-  public void finish(RunResult end) {
-    result = Optional.of(end);
+  /** Records how the plan ended, and adds that to the saved record if there is one. */
+  public void finish(RunResult result) {
+    stage = new Stage.Finished(result);
     runMetadata.addProperty("finishedAt", now());
-    if (file.isPresent()) {
-      try {
-        JsonFile.write(file.get(), document());
-        textContext().print(describeSaved(file.get()));
-      } catch (ExplainedException failure) {
-        context.warn(
-            "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
-                + failure.getMessage());
-      }
-      file = Optional.empty();
+    file.ifPresent(this::saveResult);
+    file = Optional.empty();
+  }
+
+  private void saveResult(Path json) {
+    try {
+      JsonFile.write(json, document());
+      textContext().print(describeSaved(json));
+    } catch (ExplainedException failure) {
+      context.warn(
+          "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
+              + failure.getMessage());
     }
   }
 
@@ -177,14 +192,25 @@ public final class RunRecord implements AutoCloseable {
   private JsonObject document() {
     Optional<PlanJson> json = report.map(PlanJson::new);
     JsonObject document = json.map(PlanJson::plan).orElseGet(() -> PlanJson.empty(operation));
-    result.ifPresent(end -> {
+    Optional<RunResult> result = result();
+    if (result.isPresent()) {
       JsonObject fields =
-          json.map(plan -> plan.result(end))
-              .orElseGet(() -> Json.of("status", RecordJson.jsonName(end.status())));
+          json.isPresent()
+              ? json.get().result(result.get())
+              : Json.of("status", RecordJson.jsonName(result.get().status()));
       fields.asMap().putAll(runMetadata.asMap());
       document.add("result", fields);
-    });
+    }
     return document;
+  }
+
+  private Optional<RunResult> result() {
+    return switch (stage) {
+      case Stage.Planning _ -> Optional.of(RunResult.of(Status.NOT_STARTED));
+      case Stage.DryRunEnded _ -> Optional.empty();
+      case Stage.Writing _ -> Optional.of(RunResult.of(Status.UNFINISHED));
+      case Stage.Finished finished -> Optional.of(finished.result());
+    };
   }
 
   @Override
