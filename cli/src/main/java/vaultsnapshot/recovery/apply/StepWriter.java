@@ -81,86 +81,99 @@ public final class StepWriter {
       outcomes.succeed(items);
       return true;
     } catch (ExplainedException failure) {
-      String reason = WriteFailureTexts.ofRequest(failure);
-      try {
-        if (failure.canRetry()) {
-          ping.run();
-        }
-      } catch (ExplainedException outage) {
-        reason = WriteFailureTexts.ofOutage(failure);
-        throw outage;
-      } finally {
-        outcomes.fail(items, ItemProblem.ERROR.note(reason));
-      }
+      recordFailureAndCheckForOutage(items, failure);
       return false;
     }
   }
 
-  private void writeAndReadBack(List<FullPath> items, IoRunnable write, Probe probe)
+  /**
+   * Marks the items as failed, even if the check for an outage is interrupted.
+   *
+   * @throws ExplainedException if the failure was transient, and Vault doesn't respond to a ping
+   */
+  private void recordFailureAndCheckForOutage(List<FullPath> items, ExplainedException failure)
       throws IOException, InterruptedException {
-    outcomes.markSending(items);
-    Optional<ExplainedException> error = Optional.empty();
-    WriteTracker accepted = new WriteTracker();
+    String reason = WriteFailureTexts.ofRequest(failure);
     try {
-      accepted.watch(write);
-    } catch (FollowUpFailed failure) {
-      items.forEach(path -> reportNeedsRepair(path, failure.getMessage()));
-    } catch (ExplainedException failure) {
-      error = Optional.of(failure);
-    }
-    boolean wasAccepted = error.isEmpty() || accepted.anyAccepted();
-    boolean mayLandLate =
-        accepted.anyUnknown() || error.filter(ExplainedException::canRetry).isPresent();
-    Probe.ItemState after = readBack(probe, error, wasAccepted, mayLandLate);
-    boolean showsEffect = !(after instanceof Probe.Pending);
-    boolean isEffectKnown =
-        switch (after) {
-          case Probe.Done _ -> true;
-          // The old state can come from a lagging standby, or precede a write that is on its way.
-          case Probe.Pending _ -> !wasAccepted && !accepted.anyInFlight();
-          // If a proxy sent the write twice, check-and-set may have refused only the second one.
-          case Probe.Changed _ -> wasAccepted || !accepted.anyCasConflict();
-        };
-    if (isEffectKnown) {
-      outcomes.markVerified(items, showsEffect);
-    }
-    if (!(after instanceof Probe.Done)) {
-      if (accepted.anyInFlight()) {
-        outcomes.addExplanation(items, ItemProblem.MAY_STILL_ARRIVE);
-      } else if (accepted.anyCasConflict() && showsEffect) {
-        outcomes.addExplanation(items, ItemProblem.WRITTEN_MEANWHILE);
+      if (failure.canRetry()) {
+        ping.run();
       }
-      // After Vault's refusal, such as a failed check-and-set, any change is someone else's.
-      boolean isRefused = !mayLandLate || (accepted.wasRefusedByGateway() && !showsEffect);
-      if (!wasAccepted && isRefused) {
-        outcomes.markRefused(items);
-      }
-      throw error.orElseGet(() -> stillDiffers(after));
+    } catch (ExplainedException outage) {
+      reason = WriteFailureTexts.ofOutage(failure);
+      throw outage;
+    } finally {
+      outcomes.fail(items, ItemProblem.ERROR.note(reason));
     }
   }
 
-  private Probe.ItemState readBack(
-      Probe probe, Optional<ExplainedException> error, boolean wasAccepted, boolean mayLandLate)
+  /**
+   * Sends a write, and lets the item's state afterwards decide whether it succeeded. A write that
+   * returned an error can have worked, and one that Vault accepted can have been overwritten.
+   *
+   * @throws ExplainedException unless the item has the wanted state
+   */
+  private void writeAndReadBack(List<FullPath> items, IoRunnable write, Probe probe)
       throws IOException, InterruptedException {
-    boolean isPatient = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
+    SentWrite sent = send(items, write);
+    Probe.ItemState after = readBack(sent, probe);
+
+    if (sent.isEffectKnown(after)) {
+      boolean hasLeftOldState = !(after instanceof Probe.Pending);
+      outcomes.markVerified(items, hasLeftOldState);
+    }
+    if (after instanceof Probe.Done) {
+      return;
+    }
+
+    sent.explainFailure(after).ifPresent(problem -> outcomes.addExplanation(items, problem));
+    if (sent.wasRefused(after)) {
+      outcomes.markRefused(items);
+    }
+    throw sent.error().orElseGet(() -> stillDiffers(after));
+  }
+
+  private SentWrite send(List<FullPath> items, IoRunnable write)
+      throws IOException, InterruptedException {
+    outcomes.markSending(items);
+    WriteTracker requests = new WriteTracker();
     try {
-      if (error.isEmpty() || (mayLandLate && isPatient)) {
+      requests.watch(write);
+    } catch (FollowUpFailed failure) {
+      // The item itself was written, so this doesn't count as the write's error.
+      items.forEach(path -> reportNeedsRepair(path, failure.getMessage()));
+    } catch (ExplainedException failure) {
+      return new SentWrite(Optional.of(failure), requests);
+    }
+    return new SentWrite(Optional.empty(), requests);
+  }
+
+  /** Reads the item's state, after giving a standby time to show what the write may have done. */
+  private Probe.ItemState readBack(SentWrite sent, Probe probe)
+      throws IOException, InterruptedException {
+    boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
+    try {
+      if (sent.error().isEmpty() || (waitsAfterError && sent.mayLandLate())) {
+        // The whole write may have worked, so wait for the wanted state.
         if (polling.pollUntil(STANDBY_DELAY, () -> probe.read() instanceof Probe.Done)) {
           return Probe.DONE;
         }
-      } else if (wasAccepted && isPatient) {
+      } else if (waitsAfterError && sent.wasAccepted()) {
+        // Only the first requests have worked, so wait for any change.
         polling.pollUntil(STANDBY_DELAY, () -> !(probe.read() instanceof Probe.Pending));
       }
       // Read once more outside the polling, which ignores errors, so that a failing read is
       // reported.
       return probe.read();
     } catch (ExplainedException unreadable) {
-      throw error.orElseGet(() ->
-          new ExplainedException(
-              "Vault accepted the write, but reading it back failed: "
-                  + WriteFailureTexts.ofRequest(unreadable),
-              unreadable));
+      throw sent.error().orElseGet(() -> readBackError(unreadable));
     }
+  }
+
+  private static ExplainedException readBackError(ExplainedException unreadable) {
+    return new ExplainedException(
+        "Vault accepted the write, but reading it back failed: "
+            + WriteFailureTexts.ofRequest(unreadable),
+        unreadable);
   }
 
   private static ExplainedException stillDiffers(Probe.ItemState after) {
