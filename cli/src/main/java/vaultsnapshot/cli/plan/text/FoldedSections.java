@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.text.RowGroup.Detail;
@@ -16,6 +18,8 @@ import vaultsnapshot.cli.terminal.Line;
  * Shortens ("folds") a plan's sections to fit a given number of lines. Every section keeps its
  * heading and item count, and every group of similar rows gets at least one line. The remaining
  * lines go to small groups and risky sections first.
+ *
+ * <p>A <em>row</em> is one item of the plan. Heights and room are counted in lines on the screen.
  */
 final class FoldedSections {
   private static final int MAX_GROUPS = 12;
@@ -30,9 +34,17 @@ final class FoldedSections {
   private final List<Section> sections;
   private final Layout layout;
   private final int height;
+
+  /** The groups of each section, in the order of {@link #sections}. */
   private final List<List<RowGroup>> groups = new ArrayList<>();
+
+  /** The current lines of each group. It starts with one, and grows while there is room. */
   private final Map<RowGroup, List<Line>> shown = new HashMap<>();
+
+  /** The detail that each group has reached. A group that hasn't grown yet has no entry. */
   private final Map<RowGroup, Detail> detailByGroup = new HashMap<>();
+
+  /** The footers that fit, by the index of their section. */
   private final Map<Integer, List<Line>> footers = new HashMap<>();
 
   private FoldedSections(List<Section> sections, Layout layout, int height, int maxGroups) {
@@ -48,7 +60,7 @@ final class FoldedSections {
   }
 
   /**
-   * Renders the sections, shortened if necessary to fit {@code height} screen rows.
+   * Renders the sections, shortened if necessary to fit {@code height} lines.
    *
    * @param hint the text that says how to see everything, which is appended if the sections were
    *     shortened
@@ -60,45 +72,73 @@ final class FoldedSections {
         return all;
       }
     }
-    List<Line> last = Line.wrap("", hint, Colour.NONE, layout);
-    int maxGroups = MAX_GROUPS;
-    FoldedSections folded;
-    do {
-      folded = new FoldedSections(sections, layout, height - last.size(), maxGroups--);
-    } while (folded.room() < 0 && maxGroups >= 0);
+    List<Line> hintLines = Line.wrap("", hint, Colour.NONE, layout);
+    FoldedSections folded = withMostGroupsThatFit(sections, layout, height - hintLines.size());
     folded.useRoom();
-    return Stream.concat(folded.lines().stream(), last.stream()).toList();
+    return Stream.concat(folded.lines().stream(), hintLines.stream()).toList();
   }
 
+  /** Groups the rows as finely as the height allows, or as coarsely as possible if nothing fits. */
+  private static FoldedSections withMostGroupsThatFit(
+      List<Section> sections, Layout layout, int height) {
+    for (int maxGroups = MAX_GROUPS; maxGroups > 0; maxGroups--) {
+      FoldedSections folded = new FoldedSections(sections, layout, height, maxGroups);
+      if (folded.room() >= 0) {
+        return folded;
+      }
+    }
+    return new FoldedSections(sections, layout, height, 0);
+  }
+
+  /**
+   * Hands out the free lines. Each step takes what fits and leaves the rest to the next, so the
+   * order of the steps is their priority.
+   */
   private void useRoom() {
-    List<RowGroup> risky = smallestFirst(true);
-    List<RowGroup> others = smallestFirst(false);
-    List<RowGroup> small =
-        Stream.concat(risky.stream(), others.stream())
-            .filter(group -> group.size() <= MAX_SMALL_GROUP_ROWS)
-            .toList();
-    List<RowGroup> unusual =
-        small.stream()
-            .filter(
-                group -> group.size() <= RowGrouping.MAX_TINY_GROUP_ROWS || !group.hasSameEdits())
-            .toList();
-    expand(
-        small.stream().filter(group -> group.size() <= RowGrouping.MAX_TINY_GROUP_ROWS).toList(),
-        Detail.SUMMARIES);
+    List<RowGroup> risky = groupsSmallestFirst(Section::isRisky);
+    List<RowGroup> others = groupsSmallestFirst(section -> !section.isRisky());
+    List<RowGroup> all = Stream.concat(risky.stream(), others.stream()).toList();
+
+    // Small groups come first in every section, so that a bulk change can't hide a single one.
+    expand(only(all, FoldedSections::isTiny), Detail.SUMMARIES);
     showFooters();
-    expand(small, Detail.NAMES);
-    expand(unusual, Detail.SUMMARIES);
+    expand(only(all, FoldedSections::isSmall), Detail.NAMES);
+    expand(only(all, FoldedSections::hasIndividualChanges), Detail.SUMMARIES);
+
+    // Then the risky sections get as much detail as fits.
     expand(
-        risky.stream().filter(group -> unusual.contains(group) || group.isPolicy()).toList(),
-        Detail.EVERYTHING);
+        only(risky, group -> hasIndividualChanges(group) || group.isPolicy()), Detail.EVERYTHING);
     expand(risky, Detail.NAMES);
     expand(risky, Detail.EVERYTHING);
-    fill(risky);
+    showBeginnings(risky);
+
+    // The other sections get the rest. Once their items are named, a risky group that had room
+    // only for its names gets a chance at summaries.
     expand(others, Detail.NAMES);
     expand(risky, Detail.SUMMARIES);
     expand(others, Detail.SUMMARIES);
     expand(others, Detail.EVERYTHING);
-    fill(others);
+    showBeginnings(others);
+  }
+
+  private static boolean isTiny(RowGroup group) {
+    return group.size() <= RowGrouping.MAX_TINY_GROUP_ROWS;
+  }
+
+  private static boolean isSmall(RowGroup group) {
+    return group.size() <= MAX_SMALL_GROUP_ROWS;
+  }
+
+  /**
+   * Returns whether a group's rows are worth reading one by one. Five secrets with different edits
+   * are, but ten that all lose the same field aren't.
+   */
+  private static boolean hasIndividualChanges(RowGroup group) {
+    return isTiny(group) || (isSmall(group) && !group.hasSameEdits());
+  }
+
+  private static List<RowGroup> only(List<RowGroup> candidates, Predicate<RowGroup> isIncluded) {
+    return candidates.stream().filter(isIncluded).toList();
   }
 
   /**
@@ -121,36 +161,44 @@ final class FoldedSections {
   /**
    * Uses the remaining room to show the beginning of each group that is too long to show in full.
    */
-  private void fill(List<RowGroup> candidates) {
+  private void showBeginnings(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
-      if (room() > 0 && (group.size() == 1 || !detailByGroup.containsKey(group))) {
+      // A single row can always show more of its details. A group would fall back to its names.
+      boolean canGain = group.size() == 1 || !detailByGroup.containsKey(group);
+      if (room() > 0 && canGain) {
         shown.put(group, group.cutTo(roomFor(group), layout));
+        // Count this as full detail, so that no later step replaces it with a summary.
         detailByGroup.put(group, Detail.EVERYTHING);
       }
     }
   }
 
-  private List<RowGroup> smallestFirst(boolean risky) {
+  private List<RowGroup> groupsSmallestFirst(Predicate<Section> isIncluded) {
     return IntStream.range(0, sections.size())
-        .filter(i -> sections.get(i).isRisky() == risky)
+        .filter(i -> isIncluded.test(sections.get(i)))
         .mapToObj(groups::get)
         .flatMap(List::stream)
         .sorted(Comparator.comparingInt(RowGroup::size))
         .toList();
   }
 
+  /** Shows each group at this level of detail if that fits. No group loses detail. */
   private void expand(List<RowGroup> candidates, Detail detail) {
     for (RowGroup group : candidates) {
-      if (detailByGroup.getOrDefault(group, detail).compareTo(detail) <= 0) {
-        group
-            .show(detail, layout)
-            .filter(lines -> Line.height(lines, layout) <= roomFor(group))
-            .ifPresent(lines -> {
-              shown.put(group, lines);
-              detailByGroup.put(group, detail);
-            });
+      if (hasMoreDetailThan(group, detail)) {
+        continue;
+      }
+      Optional<List<Line>> lines = group.show(detail, layout);
+      if (lines.isPresent() && Line.height(lines.get(), layout) <= roomFor(group)) {
+        shown.put(group, lines.get());
+        detailByGroup.put(group, detail);
       }
     }
+  }
+
+  private boolean hasMoreDetailThan(RowGroup group, Detail detail) {
+    Detail reached = detailByGroup.get(group);
+    return reached != null && reached.compareTo(detail) > 0;
   }
 
   private int room() {
