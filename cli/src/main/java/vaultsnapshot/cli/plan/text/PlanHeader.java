@@ -1,0 +1,147 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.OutputMode;
+import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
+
+/**
+ * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
+ *
+ * @param snapshotsToLocate the snapshots whose locations the header shows
+ * @param explanations the background that the command didn't print while it ran, to keep its output
+ *     short
+ * @param printedWarnings the warnings that the plan's reader has already seen
+ */
+record PlanHeader(
+    PlanReport report,
+    Layout layout,
+    Instant now,
+    OutputMode outputMode,
+    List<PlanReport.Snapshot> snapshotsToLocate,
+    List<String> explanations,
+    Set<String> printedWarnings) {
+
+  private static final String INDENT = " ".repeat("Snapshot: ".length());
+
+  /** Returns a header that doesn't depend on what a command has printed before it. */
+  static PlanHeader standalone(PlanReport report, Layout layout, Instant now) {
+    return new PlanHeader(report, layout, now, OutputMode.COMPLETE, List.of(), List.of(), Set.of());
+  }
+
+  /**
+   * Returns a header that adds what the command hasn't printed so far.
+   *
+   * @param outputMode the mode of this view of the plan. For the details, it is more complete than
+   *     the command's own mode
+   */
+  static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
+    List<String> explanations =
+        outputMode.prints(TextKind.EXPLANATION) ? context.outputState().details() : List.of();
+    // Warnings go to standard error, so the reader of a redirected plan hasn't seen them.
+    Set<String> printedWarnings =
+        context.layouts().shareDestination() ? context.outputState().printedWarnings() : Set.of();
+    return new PlanHeader(
+        report,
+        context.layouts().out(),
+        context.clock().instant(),
+        outputMode,
+        snapshotsWithUnseenLocation(report, context),
+        explanations,
+        printedWarnings);
+  }
+
+  /** Returns the snapshots whose location the user has neither typed nor been shown. */
+  private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
+      PlanReport report, CommandContext context) {
+    boolean hasPrintedLocations = context.outputMode().prints(TextKind.SOURCE);
+    if (hasPrintedLocations) {
+      return List.of();
+    }
+    return report.snapshots().stream()
+        .filter(snapshot -> !context.outputState().wasTyped(snapshot.location()))
+        .toList();
+  }
+
+  List<Line> lines() {
+    List<Line> lines = new ArrayList<>(wrap(describeCluster()));
+    lines.addAll(sourceLines());
+    lines.addAll(wrap(String.join("\n", explanations)));
+    for (String warning : unseenSnapshotWarnings()) {
+      lines.addAll(Line.wrap("", warning, Colour.YELLOW, layout));
+    }
+    lines.add(Line.EMPTY);
+    return lines;
+  }
+
+  private String describeCluster() {
+    PlanReport.Cluster cluster = report.cluster();
+    String name = report.clusterName().orElse(cluster.name());
+
+    String details = Printable.escapeLine(cluster.address());
+    boolean hasSecondName = !cluster.name().isEmpty() && !cluster.name().equals(name);
+    if (hasSecondName && outputMode.prints(TextKind.EXPLANATION)) {
+      details = SafeText.word(cluster.name()) + ", " + details;
+    }
+    String scope =
+        cluster.namespace().isEmpty()
+            ? ""
+            : ", only namespace " + SafeText.word(cluster.namespace());
+    return "Cluster:  %s (%s)%s\n".formatted(SafeText.word(name), details, scope);
+  }
+
+  private List<String> unseenSnapshotWarnings() {
+    return report.plan().notices().stream()
+        .filter(SnapshotWarning::isCodeOf)
+        .map(notice -> NoteRenderer.ofNotice(report, notice))
+        .filter(warning -> !printedWarnings.contains(warning))
+        .toList();
+  }
+
+  /** Returns where the data comes from: a version, a snapshot, or the period that is reverted. */
+  private List<Line> sourceLines() {
+    if (report.snapshots().isEmpty()) {
+      return wrap("Source:   the secret's version history in this cluster");
+    }
+    PlanReport.Snapshot first = report.snapshots().getFirst();
+    PlanReport.Snapshot last = report.snapshots().getLast();
+    if (report.operation() == PlanReport.Operation.RECOVER) {
+      return withLocation("Snapshot: " + Times.withAge(first.takenAt(), now), first, "");
+    }
+    String from = "Reverts:  changes from " + Times.full(first.takenAt());
+    if (report.snapshots().size() == 1) {
+      return withLocation(from, first, " to now");
+    }
+    String to = "to " + Times.full(last.takenAt());
+    if (snapshotsToLocate.isEmpty()) {
+      return wrap(from + " " + to);
+    }
+    List<Line> lines = new ArrayList<>(withLocation(from, first, ""));
+    lines.addAll(withLocation(INDENT + to, last, ""));
+    return lines;
+  }
+
+  private List<Line> withLocation(String start, PlanReport.Snapshot snapshot, String end) {
+    if (!snapshotsToLocate.contains(snapshot)) {
+      return wrap(start + end);
+    }
+    String rest = "(" + Printable.escapeLine(snapshot.location()) + ")" + end;
+    String gap = start.length() + rest.length() < layout.width() ? " " : "\n" + INDENT;
+    return wrap(start + gap + rest);
+  }
+
+  private List<Line> wrap(String text) {
+    return Line.wrap("", text, Colour.NONE, layout);
+  }
+}
