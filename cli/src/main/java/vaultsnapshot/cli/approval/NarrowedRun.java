@@ -1,0 +1,90 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * A run without the paths that the user has excluded at the prompt.
+ *
+ * @param leftOut the paths that were dropped from the plan directly, and so aren't among the run's
+ *     {@code --exclude} arguments
+ */
+record NarrowedRun(ReviewableRun run, Set<FullPath> leftOut) {
+
+  static NarrowedRun leavingOut(ReviewableRun original, Set<FullPath> paths)
+      throws IOException, InterruptedException {
+    return new NarrowedRun(original.leavingOut(PathsLeftOut.excluding(paths)), paths);
+  }
+
+  /**
+   * Plans again as if the typed paths had been passed to {@code --exclude}. If one of them matches
+   * nothing, it warns and returns nothing.
+   */
+  static Optional<NarrowedRun> excluding(
+      CommandContext context, ReviewableRun original, List<FullPath> typed)
+      throws IOException, InterruptedException {
+    Plan plan = original.plan();
+    List<FullPath> paths = typed.stream().map(path -> withMissingSlash(path, plan)).toList();
+
+    ReviewableRun narrowed = original;
+    for (FullPath path : paths) {
+      Optional<ReviewableRun> next = tryToExclude(narrowed, path);
+      if (next.isPresent()) {
+        narrowed = next.get();
+      } else if (plan.paths().noneMatch(path::contains)) {
+        String subject = paths.size() == 1 ? "That path" : "Path " + (paths.indexOf(path) + 1);
+        context.warn(noMatchMessage(subject, plan, context.namespace()));
+        return Optional.empty();
+      }
+    }
+
+    // --exclude can't match every path in a plan, such as the items of a mount that has moved since
+    // the snapshot. So drop what remains under the typed paths directly.
+    Set<FullPath> remaining =
+        narrowed
+            .plan()
+            .paths()
+            .filter(path -> !Collections.disjoint(paths, path.selfAndParents()))
+            .collect(Collectors.toSet());
+    return Optional.of(
+        remaining.isEmpty()
+            ? new NarrowedRun(narrowed, remaining)
+            : leavingOut(narrowed, remaining));
+  }
+
+  /** Returns nothing if {@code --exclude} refuses the path. */
+  private static Optional<ReviewableRun> tryToExclude(ReviewableRun run, FullPath path)
+      throws IOException, InterruptedException {
+    try {
+      return Optional.of(run.excluding(path));
+    } catch (ExplainedException failure) {
+      if (failure.canRetry()) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Reads {@code secret/app} as {@code secret/app/} if the plan only has items below it. */
+  private static FullPath withMissingSlash(FullPath typed, Plan plan) {
+    boolean meansPrefix =
+        plan.paths().noneMatch(typed::equals) && plan.paths().anyMatch(typed.asPrefix()::contains);
+    return meansPrefix ? typed.asPrefix() : typed;
+  }
+
+  private static String noMatchMessage(String subject, Plan plan, String namespace) {
+    String example = plan.changes().getFirst().path().relativeTo(namespace);
+    return "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
+        .formatted(subject, Printable.shellWord(example));
+  }
+}
