@@ -44,7 +44,17 @@ import vaultsnapshot.vault.VaultVariables;
  * there is one, gets it approved through an {@link ApprovalPrompt}, applies it, and prints the
  * result.
  *
- * @param hints what each plan and its result say about the arguments
+ * <p>A command first calls {@link #checkCluster}, and then one of these for each plan:
+ *
+ * <ul>
+ *   <li>{@link #run}, which does all of the above.
+ *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices to the prompt in between.
+ *   <li>{@link #showOnly}, for a plan that it is about to refuse.
+ *   <li>{@link #withBackupAndHints}, its own question, and then {@link #apply} or {@link #finish},
+ *       for a plan that has no {@link ReviewableRun}.
+ * </ul>
+ *
+ * @param hints remarks about the command's arguments, which are printed with each plan and result
  */
 public record PlanExecution(
     ClusterAccess access,
@@ -101,28 +111,39 @@ public record PlanExecution(
    * if the cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused
    * it.
    *
-   * @param revertsRun whether the command is from a revert.txt. Up to version 0.11, those override
-   *     only VAULT_NAMESPACE
+   * @param revertsRun whether the command is from a revert.txt
    */
   public PlanReport.Cluster checkCluster(boolean revertsRun)
       throws IOException, InterruptedException {
     PlanReport.Cluster cluster = access.describe();
-    if (!revertsRun
-        && VaultVariables.hasTwoNamespaces(context().environment())
-        && access.api().isOpenBao()) {
-      throw new InvalidInputException(
-          "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
+    // A revert.txt up to version 0.11 overrides only VAULT_NAMESPACE, and must keep working.
+    if (!revertsRun) {
+      requireOneNamespace();
     }
     if (saved.isPresent()) {
       saved.get().requireCluster(cluster);
     }
-    // For recover, this check only improves the message: a pause rejects its next request.
-    if (runRecord.operation() == PlanReport.Operation.UNDO
-        || !backupDecider.tokenMayRunOutOfUses()) {
+    if (checksForPause()) {
       ClientPause.requireNone(access.api().inNamespace(""));
     }
     pauseOptions.checkConfirmation(access);
     return cluster;
+  }
+
+  private void requireOneNamespace() throws IOException, InterruptedException {
+    if (VaultVariables.hasTwoNamespaces(context().environment()) && access.api().isOpenBao()) {
+      throw new InvalidInputException(
+          "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
+    }
+  }
+
+  /**
+   * Returns whether to spend a request on looking for another run's pause. {@code recover} can save
+   * a token's limited uses: a paused cluster rejects its next request anyway, only less clearly.
+   */
+  private boolean checksForPause() throws IOException, InterruptedException {
+    return runRecord.operation() == PlanReport.Operation.UNDO
+        || !backupDecider.tokenMayRunOutOfUses();
   }
 
   /**
@@ -131,16 +152,21 @@ public record PlanExecution(
    * complete.
    */
   public RunResult run(ReviewableRun planned) throws IOException, InterruptedException {
-    if (saved.isEmpty()) {
-      return askAndWrite(promptFor(planned), List.of());
+    if (saved.isPresent()) {
+      return runSavedPlan(saved.get(), planned);
     }
+    return resultOf(reviewAndApply(promptFor(planned)));
+  }
+
+  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun planned)
+      throws IOException, InterruptedException {
     PlanReport fresh = planned.report(Optional.empty());
-    saved.get().requireSnapshots(fresh.snapshots());
-    ApprovedPlan approved = saved.get().approved();
-    SavedPlanCheck check =
-        new SavedPlanCheck(
-            approved, planned.macs(fresh), fresh.operation() == PlanReport.Operation.UNDO);
+    savedPlan.requireSnapshots(fresh.snapshots());
+    ApprovedPlan approved = savedPlan.approved();
+    boolean isUndo = fresh.operation() == PlanReport.Operation.UNDO;
+    SavedPlanCheck check = new SavedPlanCheck(approved, planned.macs(fresh), isUndo);
     RunLimitedToSavedPlan<ReviewableRun> limited = RunLimitedToSavedPlan.of(planned, check);
+
     if (!limited.outdated().isEmpty()) {
       PlanReport report = limited.run().report(Optional.empty());
       runRecord.recordPlan(report);
@@ -154,7 +180,15 @@ public record PlanExecution(
     }
     Set<FullPath> excluded = new HashSet<>(limited.unlisted());
     excluded.addAll(approved.excluded());
-    return askAndWrite(promptFor(limited.run(), excluded), limited.unresolved());
+    return resultOf(reviewAndApply(promptFor(limited.run(), excluded), limited.unresolved()));
+  }
+
+  /** Returns the result of a review whose prompt had no choice that asks for another plan. */
+  private static RunResult resultOf(Review review) {
+    return switch (review) {
+      case Review.Ended ended -> ended.result();
+      case Answer.OtherPlan _ -> throw new IllegalStateException("No other plan was offered");
+    };
   }
 
   /**
@@ -177,6 +211,7 @@ public record PlanExecution(
     if (interaction.isDryRun()) {
       return new Review.Ended(endDryRun(prompt, unresolved));
     }
+    // Decide this first, because the user can narrow the plan to one that needs no answer.
     boolean isOnTerminal = prompt.asksOnTerminal();
     return switch (prompt.approve()) {
       case Answer.OtherPlan other -> other;
@@ -194,94 +229,83 @@ public record PlanExecution(
     promptFor(planned).show();
   }
 
-  /** Runs a prompt that offers no other plan. */
-  private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
-      throws IOException, InterruptedException {
-    return ((Review.Ended) reviewAndApply(prompt, unresolved)).result();
-  }
-
+  /** Takes the backup, writes the plan, and prints the result. */
   private RunResult applyApproved(
       ApprovalPrompt prompt, List<Skip> unresolved, boolean isOnTerminal)
       throws IOException, InterruptedException {
-    if (!prompt.preparedRun().plan().canApply()) {
-      return finish(prompt.report(), unwritten(prompt, unresolved));
+    ReviewableRun run = prompt.preparedRun();
+    PlanReport approved = prompt.report();
+    if (!run.plan().canApply()) {
+      return finish(approved, resultWithoutWrites(run, unresolved));
     }
-    Optional<OpenSnapshot> source = prompt.preparedRun().plannedRun().findSourceSnapshot();
-    RevertRecorder recorder =
-        backupFor(
-            prompt.report(),
-            source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty());
-    if (!recorder.begin(isOnTerminal)) {
-      return finish(prompt.report(), RunResult.of(Status.CANCELLED));
+
+    RevertRecorder recorder = recorderFor(approved, mountsOfSource(run));
+    boolean proceeds = recorder.begin(/* mayAsk= */ isOnTerminal);
+    if (!proceeds) {
+      return finish(approved, RunResult.of(Status.CANCELLED));
     }
+
     runRecord.start(backupDecider.tokenStatus());
-    RunResult result =
-        write(prompt.preparedRun(), prompt.report(), recorder).withRemaining(unresolved);
+    RunResult result = write(run, approved, recorder).withRemaining(unresolved);
+
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
-    PlanReport report =
-        prompt
-            .preparedRun()
-            .report(prompt.report().downtime())
-            .excluding(prompt.report().excluded());
-    runRecord.recordPlan(report);
-    return finish(report, result);
+    PlanReport afterWrites = run.report(approved.downtime()).excluding(approved.excluded());
+    runRecord.recordPlan(afterWrites);
+    return finish(afterWrites, result);
   }
 
+  private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
+    Optional<OpenSnapshot> source = run.plannedRun().findSourceSnapshot();
+    return source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty();
+  }
+
+  /** Returns the report with the backup that its plan will get, and with the command's hints. */
   public PlanReport withBackupAndHints(PlanReport report) throws IOException, InterruptedException {
     return report.withBackup(backupDecider.forPlan(report.plan())).withHints(hints);
   }
 
   /**
    * Applies a plan that needs no decrypted snapshot, and that the user has approved on a terminal.
+   * Such a plan has no pause and no {@code --json}, so its JSON record is neither saved nor
+   * printed, and isn't started here.
    */
   public RunResult apply(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RevertRecorder recorder = backupFor(report, Optional.empty());
+    RevertRecorder recorder = recorderFor(report, Optional.empty());
     PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
-    return finish(
-        report,
-        recorder.begin(/* mayAsk= */ true)
-            ? recorder.apply(runner, () -> runner.run(PauseWriter.NONE))
-            : RunResult.of(Status.CANCELLED));
+    boolean proceeds = recorder.begin(/* mayAsk= */ true);
+    if (!proceeds) {
+      return finish(report, RunResult.of(Status.CANCELLED));
+    }
+    return finish(report, recorder.apply(runner, () -> runner.run(PauseWriter.NONE)));
   }
 
-  private RevertRecorder backupFor(PlanReport report, Optional<SnapshotMounts> source) {
+  private RevertRecorder recorderFor(PlanReport report, Optional<SnapshotMounts> source) {
     return new RevertRecorder(
         context(), access, report, source, runRecord, /* mayWriteFiles= */ !options.noBackup());
   }
 
+  /**
+   * Writes the plan and returns its result. If an error or Ctrl-C stops the writes, it prints what
+   * was written so far, and throws.
+   */
   private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
-    Optional<PausePlan> paused = run.plannedRun().pause();
+    Optional<PausePlan> pausePlan = run.plannedRun().pause();
     Optional<PauseReport> pauseReport =
-        paused.map(plan -> new PauseReport(context(), plan, runRecord));
+        pausePlan.map(plan -> new PauseReport(context(), plan, runRecord));
     PauseWriter pause =
-        paused
-            .map(plan -> pauseRunner(plan, pauseReport.orElseThrow(), recorder))
-            .orElse(PauseWriter.NONE);
+        pausePlan.isPresent()
+            ? pauseRunner(pausePlan.get(), pauseReport.orElseThrow(), recorder)
+            : PauseWriter.NONE;
     run.plannedRun().deleteClusterSnapshot();
-    PlanRunner runner =
-        new PlanRunner(
-            run.plannedRun().writePlan(),
-            PollingClock.REAL_TIME,
-            run.sourceSnapshot()
-                .map(file ->
-                    file.startEntryProgress("Writing", Optional.of(run.plan().changes().size())))
-                .orElse(_ -> {}));
+    PlanRunner runner = runnerWithProgress(run);
     runRecord.watch(runner);
+
     try {
-      RunResult result =
-          run.conclude(
-              recorder.apply(
-                  runner,
-                  () -> {
-                    try {
-                      return runner.run(pause);
-                    } finally {
-                      run.sourceSnapshot().ifPresent(TemporarySnapshot::endEntryProgress);
-                    }
-                  }));
+      RunResult ofWrites = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
+      RunResult result = run.conclude(ofWrites);
       if (runner.result().status() != Status.COMPLETE) {
         pauseReport.ifPresent(PauseReport::suggestRestoringBackup);
       }
@@ -296,6 +320,28 @@ public record PlanExecution(
     }
   }
 
+  private static PlanRunner runnerWithProgress(ReviewableRun run)
+      throws IOException, InterruptedException {
+    return new PlanRunner(
+        run.plannedRun().writePlan(),
+        PollingClock.REAL_TIME,
+        run.sourceSnapshot()
+            .map(file ->
+                file.startEntryProgress("Writing", Optional.of(run.plan().changes().size())))
+            .orElse(_ -> {}));
+  }
+
+  /** Ends the progress line even after a failure, before the recorder prints how to revert. */
+  private static RunResult runAndEndProgress(
+      PlanRunner runner, PauseWriter pause, ReviewableRun run)
+      throws IOException, InterruptedException {
+    try {
+      return runner.run(pause);
+    } finally {
+      run.sourceSnapshot().ifPresent(TemporarySnapshot::endEntryProgress);
+    }
+  }
+
   private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RevertRecorder recorder) {
     return new PauseRunner(
         access,
@@ -304,9 +350,8 @@ public record PlanExecution(
         report);
   }
 
-  private static RunResult unwritten(ApprovalPrompt prompt, List<Skip> unresolved) {
-    return RunResult.of(List.of(), prompt.preparedRun().plan().skipped(), List.of())
-        .withRemaining(unresolved);
+  private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolved) {
+    return RunResult.of(List.of(), run.plan().skipped(), List.of()).withRemaining(unresolved);
   }
 
   private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolved)
@@ -317,16 +362,13 @@ public record PlanExecution(
     }
     runRecord.endDryRun();
     context().print(options.out().isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN);
-    RunResult result = unwritten(prompt, unresolved);
+
+    RunResult result = resultWithoutWrites(prompt.preparedRun(), unresolved);
     if (result.status() != Status.COMPLETE) {
+      List<Skip> failures = result.remaining().stream().filter(Skip::isFailure).toList();
+      String counts = String.join(", ", ResultRenderer.countFailures(failures));
       context()
-          .printError(
-              "Applying this plan would leave problems unresolved: %s."
-                  .formatted(
-                      String.join(
-                          ", ",
-                          ResultRenderer.countFailures(
-                              result.remaining().stream().filter(Skip::isFailure).toList()))));
+          .printError("Applying this plan would leave problems unresolved: %s.".formatted(counts));
     }
     return result;
   }
@@ -340,6 +382,7 @@ public record PlanExecution(
         && (options.json() || !context().layouts().shareDestination());
   }
 
+  /** Records and prints how a plan ended, and returns that result. */
   public RunResult finish(PlanReport report, RunResult result) {
     runRecord.finish(result);
     Layout.Streams layouts = context().layouts();
@@ -352,7 +395,7 @@ public record PlanExecution(
             runRecord.hasSentWrites(),
             repeatsFailures(),
             context().outputMode());
-    // Otherwise, the plan has just said this.
+    // The text plan has the hints too. Repeat them after writes, or if JSON has replaced that plan.
     if (runRecord.hasSentWrites() || options.json()) {
       hints.forEach(hint -> context().print(hint.text()));
     }
