@@ -32,32 +32,46 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * <p>The instructions are saved before the first write, because the process or its terminal may not
  * survive. No failure here changes the run's result.
+ *
+ * <p>A recorder serves one plan. Call {@link #begin}, and then pass the writes to {@link #apply}.
+ * If the plan has a pause, {@code begin} does nothing, and the pause calls {@link #beginPause}
+ * instead.
  */
 public final class RevertRecorder {
+  private static final String SAVED_BEFORE_WRITES =
+      "This was saved before the first write. The run may have applied only part of its plan.";
+
   private final CommandContext context;
   private final PlanReport report;
   private final RevertSelection selection;
   private final ManualRevert manualRevert;
   private final RunRecord runRecord;
   private final RunFiles files;
+
+  /**
+   * False with {@code --no-backup}. The report then takes no backup, so no paths are saved either.
+   */
   private final boolean mayWriteFiles;
+
   private final Instant started;
-  private Phase phase = new Phase.WithoutBackup();
+  private Backup firstBackup = new Backup.None();
+
+  /** Whether the user was told before the writes where revert.txt is. */
   private boolean hasPointedToFile;
 
   /** What protects the run. It starts without a backup, and gets at most one before its writes. */
-  private sealed interface Phase {
+  private sealed interface Backup {
     /** The plan needs no backup, or its backup has failed or is still to come. */
-    record WithoutBackup() implements Phase {}
+    record None() implements Backup {}
 
-    record BackedUp(Path snapshot) implements Phase {}
+    record Taken(Path snapshot) implements Backup {}
 
     /**
      * A pause has taken its own backup, as it does even with {@code --no-backup}.
      *
      * @param howToRestore the advice to restore that backup as a last resort
      */
-    record Paused(Path snapshot, String howToRestore) implements Phase {}
+    record OfPause(Path snapshot, String howToRestore) implements Backup {}
   }
 
   /**
@@ -121,10 +135,12 @@ public final class RevertRecorder {
 
   /** Returns the snapshot from which {@code undo} can revert the run. */
   private Optional<Path> snapshotBeforeRun() {
-    return switch (phase) {
-      case Phase.WithoutBackup _ -> Optional.empty();
-      case Phase.BackedUp backedUp -> Optional.of(backedUp.snapshot());
-      case Phase.Paused paused -> Optional.of(paused.snapshot()).filter(_ -> report.takesBackup());
+    return switch (firstBackup) {
+      case Backup.None _ -> Optional.empty();
+      case Backup.Taken taken -> Optional.of(taken.snapshot());
+      // With --no-backup, the pause's backup is only a last resort, and no undo is offered.
+      case Backup.OfPause ofPause ->
+          report.takesBackup() ? Optional.of(ofPause.snapshot()) : Optional.empty();
     };
   }
 
@@ -136,19 +152,26 @@ public final class RevertRecorder {
    *     further question
    */
   public boolean begin(boolean mayAsk) throws IOException, InterruptedException {
-    if (report.downtime().isPresent()) {
+    if (hasPause()) {
       return true;
     }
-    if (report.takesBackup()
-        && !takeFirst()
-        && mayAsk
-        && !context.confirms(
-            "The plan changes %s. Apply without a backup?"
-                .formatted(Printable.escapeLine(report.cluster().address())))) {
-      return false;
+    if (report.takesBackup()) {
+      boolean isBackedUp = takeFirstSnapshot();
+      if (!isBackedUp && mayAsk && !confirmsWithoutBackup()) {
+        return false;
+      }
     }
-    savePlanned();
+    saveBeforeWrites();
     return true;
+  }
+
+  private boolean hasPause() {
+    return report.downtime().isPresent();
+  }
+
+  private boolean confirmsWithoutBackup() throws IOException, InterruptedException {
+    String address = Printable.escapeLine(report.cluster().address());
+    return context.confirms("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
   /**
@@ -157,13 +180,14 @@ public final class RevertRecorder {
    * @param howToRestore the advice to restore that backup as a last resort
    */
   public boolean beginPause(Path backup, String howToRestore) {
-    phase = new Phase.Paused(backup, howToRestore);
-    return savePlanned();
+    firstBackup = new Backup.OfPause(backup, howToRestore);
+    return saveBeforeWrites();
   }
 
-  private boolean takeFirst() throws IOException, InterruptedException {
+  /** Returns false, after a warning, if the backup failed. */
+  private boolean takeFirstSnapshot() throws IOException, InterruptedException {
     try {
-      phase = new Phase.BackedUp(files.takeBefore());
+      firstBackup = new Backup.Taken(files.takeBefore());
       return true;
     } catch (IOException failure) {
       if (Thread.currentThread().isInterrupted()) {
@@ -174,73 +198,99 @@ public final class RevertRecorder {
     }
   }
 
-  private boolean savePlanned() {
+  /**
+   * Saves how to revert the whole plan, and says where. Returns whether revert.txt was written. A
+   * failure isn't reported, because {@link #end} tries again.
+   */
+  private boolean saveBeforeWrites() {
     try {
-      RevertInstructions planned =
-          manualRevert.instructionsForPlan(
-              snapshotBeforeRun().isPresent()
-                  ? Optional.of(undoStep(selection, Optional.empty()))
-                  : Optional.empty());
-      if (!planned.isWorthSaving() && !manualRevert.createsUsersOrRoles()) {
+      boolean canUndo = snapshotBeforeRun().isPresent();
+      Optional<RevertStep> undo =
+          canUndo ? Optional.of(undoStep(selection, Optional.empty())) : Optional.empty();
+      RevertInstructions planned = manualRevert.instructionsForPlan(undo);
+      // The commands that delete new users and roles are only added after the writes.
+      boolean needsFile = planned.isWorthSaving() || manualRevert.createsUsersOrRoles();
+      if (!needsFile) {
         return false;
       }
-      if (snapshotBeforeRun().isPresent()) {
+
+      if (canUndo) {
         savePaths(selection);
       }
-      boolean isSaved =
-          save(
-              planned,
-              List.of(
-                  "This was saved before the first write. The run may have applied only part of its plan."));
+      boolean isSaved = save(planned, List.of(SAVED_BEFORE_WRITES));
+      // A script gets the instructions themselves at the end, and a person only this pointer.
       if (isSaved && !context.outputMode().prints(TextKind.WAY_BACK)) {
-        context.print(
-            "To revert this run%s, see %s"
-                .formatted(
-                    snapshotBeforeRun().isPresent() ? " or delete its backup" : "",
-                    context.shortPath(files.directory().instructions())));
-        hasPointedToFile = true;
+        pointToFile();
       }
       return isSaved;
     } catch (IOException unwritable) {
-      // The end of the run tries again, and reports the failure.
       return false;
     }
+  }
+
+  private void pointToFile() throws IOException {
+    String orDelete = snapshotBeforeRun().isPresent() ? " or delete its backup" : "";
+    String file = context.shortPath(files.directory().instructions());
+    context.print("To revert this run%s, see %s".formatted(orDelete, file));
+    hasPointedToFile = true;
   }
 
   /** Applies the plan, and prints how to revert it, even if it stops early. */
   public RunResult apply(PlanRunner runner, Task<RunResult> writes)
       throws IOException, InterruptedException {
-    boolean hasEnded = false;
+    boolean completedNormally = false;
     try {
       RunResult result = writes.run();
-      hasEnded = !Thread.currentThread().isInterrupted();
+      completedNormally = !Thread.currentThread().isInterrupted();
       return result;
     } finally {
-      end(Writes.of(runner, hasEnded));
+      end(Writes.of(runner, completedNormally));
     }
   }
 
+  /** Replaces the instructions for the whole plan with those for what was really sent. */
   void end(Writes writes) {
     Optional<RevertStep> undo =
         finishBackup(selection.limitedTo(writes.sent()), writes.completedNormally());
     RevertInstructions instructions =
         manualRevert.instructionsForSentWrites(writes.sent(), writes.confirmed(), undo);
-    boolean isSaved = instructions.isWorthSaving() && save(instructions, List.of());
+    if (instructions.isWorthSaving()) {
+      endWithCommands(instructions, writes);
+    } else {
+      endWithoutCommands(instructions, writes);
+    }
+    files.failure().ifPresent(runRecord::recordBackupFailure);
+  }
 
-    boolean hasFailed = files.failure().isPresent();
-    boolean fileSuffices = hasPointedToFile && isSaved && writes.completedNormally() && !hasFailed;
-    TextKind kind = fileSuffices ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
+  private void endWithCommands(RevertInstructions instructions, Writes writes) {
+    boolean isSaved = save(instructions, List.of());
+
+    // If all went well, a person who knows the file doesn't need its text on the screen too. A
+    // CONSEQUENCE is always printed, and a WAY_BACK only for scripts.
+    boolean wentWell = isSaved && writes.completedNormally() && files.failure().isEmpty();
+    TextKind kind = wentWell && hasPointedToFile ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
+    files.existing().ifPresent(directory -> context.print(kind, howToDelete(directory, isSaved)));
+  }
 
-    if (!instructions.isWorthSaving() && !hasFailed) {
+  /** Prints any remarks, and deletes the files that nothing refers to any more. */
+  private void endWithoutCommands(RevertInstructions instructions, Writes writes) {
+    for (String paragraph : instructions.forTerminal(/* isSaved= */ false)) {
+      context.print(TextKind.CONSEQUENCE, paragraph);
+    }
+
+    // After a failure, keep everything: its warning may have told the user to use the snapshot.
+    if (files.failure().isEmpty()) {
       // A write that Vault refused in part may still need the snapshot.
       files.discard(/* keepsSnapshot= */ writes.hasSentAny());
       if (hasPointedToFile) {
         context.print("No command is left in revert.txt, so the CLI removed that file.");
       }
     }
-    files.existing().ifPresent(directory -> context.print(kind, howToDelete(directory, isSaved)));
-    files.failure().ifPresent(runRecord::recordBackupFailure);
+    Optional<RunDirectory> kept = files.existing();
+    if (kept.isPresent()) {
+      context.print(TextKind.CONSEQUENCE, howToDelete(kept.get(), /* hasInstructions= */ false));
+    }
   }
 
   private static String howToDelete(RunDirectory directory, boolean hasInstructions) {
@@ -256,13 +306,13 @@ public final class RevertRecorder {
    * Takes the second snapshot, and returns the {@code undo} command, if the run needs one and has
    * its files.
    */
-  private Optional<RevertStep> finishBackup(RevertSelection written, boolean hasEnded) {
+  private Optional<RevertStep> finishBackup(RevertSelection written, boolean completedNormally) {
     if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
       return Optional.empty();
     }
     try {
       savePaths(written);
-      RevertStep step = undoStep(written, takeSecond(hasEnded));
+      RevertStep step = undoStep(written, takeSecondSnapshot(completedNormally));
       runRecord.recordRevertCommand(step.commands().getFirst().strip(), files.directory().path());
       return Optional.of(step);
     } catch (IOException failure) {
@@ -274,11 +324,12 @@ public final class RevertRecorder {
     }
   }
 
-  private Optional<Path> takeSecond(boolean hasEnded) {
+  private Optional<Path> takeSecondSnapshot(boolean completedNormally) {
     // After a pause has stopped, the cluster may still be applying its restore.
-    return !hasEnded && report.downtime().isPresent()
-        ? Optional.empty()
-        : files.takeAfter(hasEnded);
+    if (hasPause() && !completedNormally) {
+      return Optional.empty();
+    }
+    return files.takeAfter(completedNormally);
   }
 
   private RevertStep undoStep(RevertSelection written, Optional<Path> after) throws IOException {
@@ -306,31 +357,18 @@ public final class RevertRecorder {
     files.directory().write(files.directory().pathFile(), String.join("\n", written.lines()));
   }
 
-  /** Returns whether the file was written. Otherwise, the terminal gets all of its commands. */
+  /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */
   private boolean save(RevertInstructions instructions, List<String> caveats) {
     if (!mayWriteFiles) {
       return false;
     }
-    String header =
-        RevertInstructions.CLUSTER
-            + Printable.escapeLine(report.cluster().id())
-            + "\n"
-            + RevertInstructions.STARTED
-            + started
-            + "\n"
-            + RevertInstructions.PATHS
-            + InputProblems.joinFirstTen(
-                selection.changes().stream()
-                    .map(change -> report.suggestions().path(change.path()))
-                    .toList(),
-                ", ");
-    List<String> paragraphs = new ArrayList<>(List.of(header));
+    List<String> paragraphs = new ArrayList<>(List.of(fileHeader()));
     paragraphs.addAll(caveats);
     paragraphs.addAll(instructions.forFile());
     String delete = "Once you are sure that this run was right, delete this directory";
-    if (phase instanceof Phase.Paused paused) {
-      paragraphs.add(paused.howToRestore());
-      paragraphs.add(delete + " and " + quoted(paused.snapshot()));
+    if (firstBackup instanceof Backup.OfPause ofPause) {
+      paragraphs.add(ofPause.howToRestore());
+      paragraphs.add(delete + " and " + quoted(ofPause.snapshot()));
     } else {
       paragraphs.add(delete + ".");
     }
@@ -341,6 +379,18 @@ public final class RevertRecorder {
     } catch (IOException unwritable) {
       return false;
     }
+  }
+
+  private String fileHeader() {
+    List<String> paths =
+        selection.changes().stream()
+            .map(change -> report.suggestions().path(change.path()))
+            .toList();
+    return String.join(
+        "\n",
+        RevertInstructions.CLUSTER + Printable.escapeLine(report.cluster().id()),
+        RevertInstructions.STARTED + started,
+        RevertInstructions.PATHS + InputProblems.joinFirstTen(paths, ", "));
   }
 
   private static String quoted(Path path) {
