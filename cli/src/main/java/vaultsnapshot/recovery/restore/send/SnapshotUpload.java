@@ -1,0 +1,256 @@
+package vaultsnapshot.recovery.restore.send;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.HttpTransport;
+import vaultsnapshot.core.vault.http.UnclearChangeException;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
+import vaultsnapshot.recovery.cluster.NetworkSpeed;
+import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.vault.RaftApi;
+import vaultsnapshot.vault.SessionPinning;
+
+/**
+ * Uploads a snapshot to the active node, and finds out whether a failed upload changed anything.
+ *
+ * <p>A node can't restore an archive without its end. So the effect is {@code UNCHANGED} until the
+ * end is sent, {@code UNCLEAR} from then on, and {@code ACCEPTED} after the node's response. A
+ * refusal makes it {@code UNCHANGED} again, but if a marker was written, that must confirm it.
+ */
+final class SnapshotUpload {
+  /** How long to look for an active node that confirms a refusal. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
+
+  /**
+   * How long one read of the marker after a refusal may take. It is over a minute, so that the read
+   * can wait for a rate limit quota with that interval.
+   */
+  private static final Duration MARKER_READ_TIMEOUT = Duration.ofSeconds(70);
+
+  private final VaultSession uploadSession;
+  private final TargetCluster target;
+  private final NetworkSpeed network;
+  private final PollingClock polling;
+  private final RestoreMarker marker;
+
+  /** Also set by the HTTP client's thread, which reads the snapshot. */
+  private final AtomicReference<RestoreEffect> effect;
+
+  /**
+   * Whether the last upload whose end was sent was refused, which the marker has yet to confirm.
+   */
+  private volatile boolean isRefusalUnconfirmed;
+
+  /**
+   * Prepares the upload and sends nothing.
+   *
+   * @param effect receives what the upload has done so far, which matters most if it fails
+   */
+  SnapshotUpload(
+      VaultSession uploadSession,
+      TargetCluster target,
+      NetworkSpeed network,
+      PollingClock polling,
+      RestoreMarker marker,
+      AtomicReference<RestoreEffect> effect) {
+    this.uploadSession = uploadSession;
+    this.target = target;
+    this.network = network;
+    this.polling = polling;
+    this.marker = marker;
+    this.effect = effect;
+  }
+
+  /**
+   * Returns once a node has accepted the snapshot. {@link Restore#apply} describes the parameters.
+   *
+   * @param cluster an unpinned session, to read the marker from whichever node is active
+   */
+  void run(
+      VaultSession cluster,
+      Task<InputStream> snapshot,
+      long sizeBytes,
+      boolean force,
+      IoRunnable beforeEnd)
+      throws IOException, InterruptedException {
+    try {
+      sendToActiveNode(snapshot, sizeBytes, force, beforeEnd);
+    } catch (IOException failure) {
+      if (isRefusalUnconfirmed) {
+        confirmRefusal(cluster, failure);
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * Repeats an upload that a standby has rejected. Sends nothing in between, or a round-robin load
+   * balancer could pick the same standby each time.
+   */
+  private void sendToActiveNode(
+      Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; effect.get() != RestoreEffect.ACCEPTED; attempt++) {
+      Instant start = polling.clock().instant();
+      try (InputStream archive = snapshot.run()) {
+        sendOnce(archive, sizeBytes, force, beforeEnd);
+      } catch (VaultException notRestored) {
+        if (!mayReachStandby() || !StandbyRejection.explains(notRestored, elapsedSince(start))) {
+          throw notRestored;
+        }
+        if (attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
+          throw new VaultException(
+              "%s uploads failed, possibly because the load balancer routed them to standbys. Set VAULT_ADDR to the active node, and run the command again. The last error: %s"
+                  .formatted(attempt, notRestored.getMessage()),
+              notRestored);
+        }
+      }
+    }
+  }
+
+  private void sendOnce(InputStream snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+      throws IOException, InterruptedException {
+    AtomicBoolean isEndWithheld = new AtomicBoolean();
+    IoRunnable checkBeforeEnd =
+        () -> {
+          try {
+            beforeEnd.run();
+          } catch (IOException refused) {
+            isEndWithheld.set(true);
+            throw refused;
+          }
+        };
+    InputStream archive = trackEnd(holdBackEnd(snapshot, sizeBytes, checkBeforeEnd), sizeBytes);
+
+    try {
+      if (marker.isWritten()) {
+        RaftApi.of(uploadSession).restoreAfterMarker(archive, sizeBytes, force);
+      } else {
+        RaftApi.of(uploadSession).restore(archive, sizeBytes, force);
+      }
+      effect.set(RestoreEffect.ACCEPTED);
+    } catch (IOException failure) {
+      if (failure instanceof VaultException vault && vault.outcome() != Outcome.UNKNOWN) {
+        recordRefusal();
+      }
+      // An OpenBao control group responds before it reads the archive. That cuts the upload off, or
+      // makes a pause withhold the end, and either error would hide the real cause.
+      boolean wasAborted = failure instanceof VaultException.CutOff || isEndWithheld.get();
+      if (target.isOpenBao() && effect.get() == RestoreEffect.UNCHANGED && wasAborted) {
+        RestoreToken.requireNoControlGroup(uploadSession.withTimeout(Restore.CHECK_TIMEOUT), force);
+      }
+      throw failure;
+    }
+  }
+
+  /** Returns the archive as a stream that only yields its end once the check has passed. */
+  private InputStream holdBackEnd(InputStream snapshot, long sizeBytes, IoRunnable check) {
+    Instant start = polling.clock().instant();
+    IoRunnable awaitDelivery =
+        () -> polling.sleeper().sleep(network.backlogAfter(elapsedSince(start)));
+    InputStream archive =
+        mayReachStandby()
+            ? StandbyRejection.probeConnectionBeforeEnd(
+                snapshot, sizeBytes, awaitDelivery, polling.sleeper())
+            : snapshot;
+    return new HeldBackEnd(
+        archive,
+        sizeBytes,
+        () -> {
+          // Wait until the bytes sent so far have left the network buffers. Otherwise, the end of
+          // the archive would arrive long after the check.
+          awaitDelivery.run();
+          check.run();
+        });
+  }
+
+  /** Returns the archive as a stream that makes the effect unclear as soon as its end is read. */
+  private InputStream trackEnd(InputStream archive, long sizeBytes) {
+    return new ProgressInputStream(
+        archive,
+        sentBytes -> {
+          if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
+            effect.set(RestoreEffect.UNCLEAR);
+            isRefusalUnconfirmed = false;
+          }
+        });
+  }
+
+  private void recordRefusal() {
+    boolean hasSentEnd = effect.get() == RestoreEffect.UNCLEAR;
+    isRefusalUnconfirmed = marker.isWritten() && hasSentEnd;
+    effect.set(isRefusalUnconfirmed ? RestoreEffect.UNCLEAR : RestoreEffect.UNCHANGED);
+  }
+
+  /**
+   * Makes the effect {@code UNCHANGED} if the active node still has the marker. A refusal alone
+   * proves nothing: a proxy that loses Vault's response uploads again, and the restored cluster may
+   * refuse that second upload.
+   *
+   * @throws UnclearChangeException in place of an error from Vault that the marker doesn't confirm.
+   *     The caller throws any other error as it is
+   */
+  private void confirmRefusal(VaultSession cluster, IOException refusal)
+      throws IOException, InterruptedException {
+    AtomicBoolean hasMarker = new AtomicBoolean();
+    boolean isRead =
+        polling.pollUntil(
+            CONFIRMATION_TIMEOUT,
+            () -> {
+              VaultSession patient = cluster.withTimeout(MARKER_READ_TIMEOUT);
+              ActiveNode active = patient.vault().findActiveNode(target.addresses());
+              hasMarker.set(marker.isPresent(patient.withActiveNode(active)));
+              return true;
+            });
+    if (hasMarker.get()) {
+      effect.set(RestoreEffect.UNCHANGED);
+    } else if (refusal instanceof VaultException failure) {
+      throw isRead ? markerGoneError(failure) : markerUnreadableError(failure);
+    }
+  }
+
+  private static UnclearChangeException markerGoneError(VaultException refusal) {
+    // The refusal's own advice would mislead.
+    String message = refusal.messageWithoutAdvice().orElse(Failures.message(refusal));
+    return mayBeRestoredError(
+        new VaultException(message, refusal),
+        "your token is no longer valid, or its cubbyhole was replaced. If the token has expired, log in again");
+  }
+
+  private static UnclearChangeException markerUnreadableError(VaultException refusal) {
+    return mayBeRestoredError(
+        new VaultException(Failures.message(refusal), refusal),
+        "no active node has confirmed that it still has the old data");
+  }
+
+  private static UnclearChangeException mayBeRestoredError(VaultException refusal, String reason) {
+    return new UnclearChangeException(
+        refusal,
+        "The snapshot may have been restored despite the error, because a proxy can upload it twice, and %s. Repeat the restore only if the cluster doesn't have the snapshot's data"
+            .formatted(reason));
+  }
+
+  /**
+   * Returns whether the upload may reach a standby, because a load balancer routes each request
+   * anew. This is only allowed with Vault, whose standbys reject the upload safely.
+   */
+  private boolean mayReachStandby() {
+    return !SessionPinning.isPinned(uploadSession) && !target.standbys().isEmpty();
+  }
+
+  private Duration elapsedSince(Instant start) {
+    return Duration.between(start, polling.clock().instant());
+  }
+}
