@@ -47,7 +47,7 @@ record DamagedItemRefusals(UnreadableItems items) {
           .filter(selection::contains)
           .forEach(refused::add);
       refused.removeIf(path -> !item.covers(path));
-      if (draft.recordAndTestSelected(selection, item.path())) {
+      if (draft.matches().recordAndTestSelected(selection, item.path())) {
         refused.add(item.path());
       }
       refused.forEach(path -> draft.refuse(path, MergeSkipReason.of(item).note()));

@@ -24,14 +24,17 @@ import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 
 /**
  * Collects the results of planning a {@code recover} run: the decision for each item, and what the
- * pause would write. All paths include the namespace.
+ * pause would write. Refusing an item later removes its write from the plan, whether that write was
+ * assigned to the API or to the pause.
  *
- * <p>Several threads can compare items at the same time. Refusing an item later removes its write
- * from the plan, whether that write was assigned to the API or to the pause.
+ * <p>An item's <em>key</em> is its path including the namespace, plus {@link #SHARED_PATH_SUFFIX}
+ * if another item has the same path. {@link #pathOf} turns a key into a path.
+ *
+ * <p>Several threads can call {@code compare}, {@code add}, {@code refuse}, {@code writes} and
+ * {@code differenceOf} at the same time. Everything else belongs to the planning thread.
  */
 public final class PlanDraft {
   /**
@@ -43,34 +46,25 @@ public final class PlanDraft {
   private final RecoveryRequest request;
   private final PathsLeftOut leftOut;
   private final Runnable onCompared;
+  private final PathMatches matches;
 
-  /**
-   * The decision for each item that differs, by path. {@code references} has the IDs and references
-   * that each item's write would add or remove.
-   */
+  /** The decision for each item that differs, by key. */
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
+  /** The IDs and references that each item's write would add or remove, by key. */
   private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
 
   /** The number of items that already match the snapshot. */
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
   /**
-   * What the pause would write for each item that is assigned to it, by path. The API planner skips
+   * What the pause would write for each item that is assigned to it, by key. The API planner skips
    * these items.
    */
   private final Map<String, PauseContent> inPause = new TreeMap<>();
 
   /** The items in {@link #inPause} that the API would have written if the run needed no pause. */
   private final Set<String> insteadOfApi = new HashSet<>();
-
-  /** The requested paths that match something in the snapshot. */
-  private final Set<String> found = new HashSet<>();
-
-  private final Set<String> usedExclusions = new HashSet<>();
-
-  /** The requested paths that lack a trailing slash, although the snapshot has items below them. */
-  private final Set<String> prefixes = new HashSet<>();
 
   /**
    * Creates an empty draft.
@@ -80,6 +74,12 @@ public final class PlanDraft {
    * @param onCompared a progress callback, which runs once for each compared item
    */
   public PlanDraft(RecoveryRequest request, PathsLeftOut leftOut, Runnable onCompared) {
+    this(request, leftOut, onCompared, new PathMatches());
+  }
+
+  private PlanDraft(
+      RecoveryRequest request, PathsLeftOut leftOut, Runnable onCompared, PathMatches matches) {
+    this.matches = matches;
     this.leftOut = leftOut;
     this.request = request;
     this.onCompared = onCompared;
@@ -87,10 +87,10 @@ public final class PlanDraft {
 
   /**
    * Returns a copy of the decisions and the pause's content, so that a planning step can be
-   * repeated from the same state. The copy doesn't record which requested paths were found.
+   * repeated from the same state. Both drafts share their {@link #matches}.
    */
   public PlanDraft copy() {
-    PlanDraft copy = new PlanDraft(request, leftOut, onCompared);
+    PlanDraft copy = new PlanDraft(request, leftOut, onCompared, matches);
     copy.decisions.putAll(decisions);
     copy.references.putAll(references);
     copy.unchangedCount.set(unchangedCount.get());
@@ -105,29 +105,27 @@ public final class PlanDraft {
    *
    * @param isNamed whether the user selected the item by its own path, and not only by a prefix
    */
-  public void add(String path, Difference difference, boolean isNamed, ReferenceChange change) {
-    add(
-        path,
-        Decision.of(
-            difference,
-            isNamed,
-            request.overwrite()
-                || (isNamed && request.allows(RecoveryRequest.RecoverOption.OVERWRITE_NAMED))),
-        change);
+  public void add(String key, Difference difference, boolean isNamed, ReferenceChange change) {
+    boolean mayOverwrite =
+        request.overwrite()
+            || (isNamed && request.allows(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
+    add(key, Decision.of(difference, isNamed, mayOverwrite), change);
   }
 
-  public void add(String path, Decision decision, ReferenceChange change) {
+  public void add(String key, Decision decision, ReferenceChange change) {
     Difference difference = decision.difference();
-    if (difference.state() == Difference.State.SAME
-        && difference.omissions().isEmpty()
-        && difference.problems().isEmpty()) {
+    boolean matchesSnapshot =
+        difference.state() == Difference.State.SAME
+            && difference.omissions().isEmpty()
+            && difference.problems().isEmpty();
+    if (matchesSnapshot) {
       unchangedCount.incrementAndGet();
     }
     if (!difference.equals(Difference.SAME)) {
-      decide(path, decision);
+      decide(key, decision);
     }
     if (!change.isEmpty()) {
-      references.put(path, change);
+      references.put(key, change);
     }
     onCompared.run();
   }
@@ -137,25 +135,25 @@ public final class PlanDraft {
    *
    * @param hasApi whether the item would be written through the API if the run needed no pause
    */
-  public void assignToPause(String path, PauseContent content, boolean hasApi) {
-    inPause.put(path, content);
+  public void assignToPause(String key, PauseContent content, boolean hasApi) {
+    inPause.put(key, content);
     if (hasApi) {
-      insteadOfApi.add(path);
+      insteadOfApi.add(key);
     }
   }
 
   /** Refuses an item, even if it was already planned. */
-  public void refuse(String path, Note reason) {
-    refuse(path, List.of(reason));
+  public void refuse(String key, Note reason) {
+    refuse(key, List.of(reason));
   }
 
-  public void refuse(String path, List<Note> reasons) {
-    decide(path, Decision.refusal(reasons));
+  public void refuse(String key, List<Note> reasons) {
+    decide(key, Decision.refusal(reasons));
   }
 
-  private void decide(String path, Decision decision) {
-    if (!isLeftOut(path)) {
-      decisions.put(path, decision);
+  private void decide(String key, Decision decision) {
+    if (!isLeftOut(key)) {
+      decisions.put(key, decision);
     }
   }
 
@@ -171,11 +169,11 @@ public final class PlanDraft {
    * Applies a function to the {@code Difference} in an item's decision, for example to add a note.
    * Does nothing if the item is kept or refused.
    */
-  public void amend(String path, UnaryOperator<Difference> change) {
+  public void amend(String key, UnaryOperator<Difference> change) {
     Decision before =
-        decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
+        decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
     if (before.willMatchSnapshot()) {
-      decide(path, new Decision(before.action(), change.apply(before.difference())));
+      decide(key, new Decision(before.action(), change.apply(before.difference())));
     }
   }
 
@@ -184,20 +182,20 @@ public final class PlanDraft {
    * whole instead.
    */
   public void removeDecisionsBelow(String prefix) {
-    decisions.keySet().removeIf(path -> path.startsWith(prefix));
+    decisions.keySet().removeIf(key -> key.startsWith(prefix));
   }
 
   /**
    * Compares an item with the running cluster, and records the decision. If the comparison fails,
    * only this item is refused, unless Vault is unreachable.
    */
-  public void compare(String path, Task<LiveComparison> compare, boolean isNamed)
+  public void compare(String key, Task<LiveComparison> compare, boolean isNamed)
       throws IOException, InterruptedException {
     try {
       LiveComparison live = compare.run();
-      add(path, live.difference(), isNamed, live.references());
+      add(key, live.difference(), isNamed, live.references());
     } catch (ExplainedException failure) {
-      refuse(path, ItemProblem.ERROR.note(Failures.message(failure)));
+      refuse(key, ItemProblem.ERROR.note(Failures.message(failure)));
       if (failure.canRetry()) {
         // Fail now if Vault is down. Otherwise, thousands of further requests would each time out.
         request.api().ping();
@@ -205,41 +203,9 @@ public final class PlanDraft {
     }
   }
 
-  /**
-   * Returns whether the user has selected an item of the snapshot. Also records which exclusions
-   * match the item, and which requested path would match it with a trailing slash.
-   */
-  public boolean recordAndTestSelected(Selection selection, String item) {
-    selection.lackingSlashFor(item).ifPresent(folder -> prefixes.add(folder.path()));
-    if (!selection.excludes(item)) {
-      return selection.contains(item);
-    }
-    PathPrefixes.selfAndParents(item).stream()
-        .filter(selection.excluded()::contains)
-        .forEach(usedExclusions::add);
-    markFound(selection, item);
-    return false;
-  }
-
-  /** Marks the requested paths that cover an item as found in the snapshot. */
-  public void markFound(Selection selection, String item) {
-    selection.pathsOf(item).forEach(this::markFound);
-  }
-
-  public void markFound(WantedPath path) {
-    found.add(path.path());
-  }
-
-  public boolean isFound(WantedPath path) {
-    return found.contains(path.path());
-  }
-
-  /**
-   * Returns whether a requested path lacks a trailing slash, although the snapshot has items below
-   * it.
-   */
-  public boolean lacksTrailingSlash(WantedPath item) {
-    return prefixes.contains(item.path());
+  /** Returns which requested paths and exclusions have matched an item of the snapshot so far. */
+  public PathMatches matches() {
+    return matches;
   }
 
   public Map<String, Decision> decisions() {
@@ -263,8 +229,8 @@ public final class PlanDraft {
     return unchangedCount.get();
   }
 
-  public boolean isAssignedToPause(String path) {
-    return inPause.containsKey(path);
+  public boolean isAssignedToPause(String key) {
+    return inPause.containsKey(key);
   }
 
   /** Returns everything that the pause writes. */
@@ -272,7 +238,7 @@ public final class PlanDraft {
     return PauseContent.join(List.copyOf(pauseParts().values()));
   }
 
-  /** Returns what the pause writes for each item, by the item's path. */
+  /** Returns what the pause writes for each item, by key, so that items at one path stay apart. */
   public Map<FullPath, PauseContent> pauseParts() {
     Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
     inPause.forEach((key, content) -> {
@@ -283,43 +249,28 @@ public final class PlanDraft {
     return parts;
   }
 
+  /** Returns whether the pause writes an item that the API could have written too. */
   public boolean pauseReplacesApi() {
     return insteadOfApi.stream().anyMatch(this::writes);
   }
 
-  public boolean writes(String path) {
-    Decision decision = decisions.get(path);
+  public boolean writes(String key) {
+    Decision decision = decisions.get(key);
     return decision != null && decision.writes();
   }
 
   public boolean writesIn(String prefix) {
-    return decisions.keySet().stream().anyMatch(path -> path.startsWith(prefix) && writes(path));
+    return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && writes(key));
   }
 
   /**
-   * Returns the input for the reference check, by path: the IDs and references that each planned
+   * Returns the input for the reference check, by key: the IDs and references that each planned
    * write adds or removes, and only the dependencies of each item that isn't written.
    */
   public Map<String, ReferenceChange> referencesOfWrites() {
     Map<String, ReferenceChange> written = new HashMap<>(references);
-    written.replaceAll((path, change) -> writes(path) ? change : change.dependenciesOnly());
+    written.replaceAll((key, change) -> writes(key) ? change : change.dependenciesOnly());
     written.values().removeIf(ReferenceChange::isEmpty);
     return written;
-  }
-
-  /**
-   * Returns the excluded paths that match no item, although a requested path above them was found
-   * in the snapshot. An excluded entity or group needs no requested path above it, because it can
-   * be a member of a requested group. It is checked if any requested entity or group was found.
-   */
-  public List<String> findUnusedExclusions(Selection selection) {
-    return selection.excluded().stream()
-        .filter(path -> !usedExclusions.contains(path))
-        .filter(path ->
-            PathPrefixes.selfAndParents(path).stream().anyMatch(found::contains)
-                || found.stream()
-                    .anyMatch(typed -> WantedPath.of(typed).mayLinkTo(WantedPath.of(path))))
-        .sorted()
-        .toList();
   }
 }

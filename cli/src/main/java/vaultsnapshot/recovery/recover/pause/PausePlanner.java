@@ -107,9 +107,10 @@ public final class PausePlanner {
     if (!selection.excludesPartOf(mount.pathText())) {
       return List.of();
     }
-    draft.markFound(selection, mount.pathText());
+    draft.matches().markFound(selection, mount.pathText());
     return MountItem.allOf(older, mount).stream()
-        .filter(each -> !draft.recordAndTestSelected(selection, each.item().path().text()))
+        .filter(
+            each -> !draft.matches().recordAndTestSelected(selection, each.item().path().text()))
         .toList();
   }
 

@@ -3,13 +3,10 @@ package vaultsnapshot.recovery.recover.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 
 final class SelectionTest {
   private final Selection selection =
@@ -34,12 +31,12 @@ final class SelectionTest {
   })
   void onlyASlashMakesAFolder(String item, boolean isWanted) {
     assertThat(selection.contains(item)).isEqualTo(isWanted);
-    assertThat(newFindings().recordAndTestSelected(selection, item)).isEqualTo(isWanted);
+    assertThat(new PathMatches().recordAndTestSelected(selection, item)).isEqualTo(isWanted);
   }
 
   @Test
   void mistypedExclusionAndMissingSlashAreFound() {
-    PlanDraft matches = newFindings();
+    PathMatches matches = new PathMatches();
     for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
       if (matches.recordAndTestSelected(selection, item)) {
         matches.markFound(selection, item);
@@ -48,18 +45,5 @@ final class SelectionTest {
 
     assertThat(matches.findUnusedExclusions(selection)).contains("kv/app/web");
     assertThat(matches.lacksTrailingSlash(WantedPath.of("kv/db"))).isTrue();
-  }
-
-  private PlanDraft newFindings() {
-    RecoveryRequest request =
-        new RecoveryRequest(
-            null,
-            selection,
-            selection,
-            Selection.of(List.of()),
-            Optional.empty(),
-            Set.of(),
-            SecretChoice.NONE);
-    return new PlanDraft(request, PathsLeftOut.NOTHING, () -> {});
   }
 }

@@ -1,0 +1,82 @@
+package vaultsnapshot.recovery.recover.model;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
+
+/**
+ * Records which of the user's paths and exclusions match an item, while the planners read the
+ * snapshot. The results for a path are complete only after its mount has been read. Not
+ * thread-safe.
+ */
+public final class PathMatches {
+  /** The requested paths that match something in the snapshot. */
+  private final Set<String> found = new HashSet<>();
+
+  private final Set<String> usedExclusions = new HashSet<>();
+
+  /** The requested paths that lack a trailing slash, although the snapshot has items below them. */
+  private final Set<String> lackingSlash = new HashSet<>();
+
+  /**
+   * Returns whether the user has selected an item of the snapshot. Also records which exclusions
+   * match the item, and which requested path would match it with a trailing slash.
+   *
+   * <p>An excluded item marks its requested paths as found. A selected item doesn't, because it may
+   * turn out to be unusable, like a deleted secret. The caller must call {@code markFound} for it.
+   */
+  public boolean recordAndTestSelected(Selection selection, String item) {
+    selection.lackingSlashFor(item).ifPresent(path -> lackingSlash.add(path.path()));
+    if (!selection.excludes(item)) {
+      return selection.contains(item);
+    }
+    PathPrefixes.selfAndParents(item).stream()
+        .filter(selection.excluded()::contains)
+        .forEach(usedExclusions::add);
+    markFound(selection, item);
+    return false;
+  }
+
+  /** Marks the requested paths that cover an item as found in the snapshot. */
+  public void markFound(Selection selection, String item) {
+    selection.pathsOf(item).forEach(this::markFound);
+  }
+
+  public void markFound(WantedPath path) {
+    found.add(path.path());
+  }
+
+  public boolean isFound(WantedPath path) {
+    return found.contains(path.path());
+  }
+
+  /**
+   * Returns whether a requested path lacks a trailing slash, although the snapshot has items below
+   * it.
+   */
+  public boolean lacksTrailingSlash(WantedPath item) {
+    return lackingSlash.contains(item.path());
+  }
+
+  /**
+   * Returns the excluded paths that match no item, and so are probably typos. An exclusion is only
+   * checked if the snapshot has a requested path that it could apply to.
+   */
+  public List<String> findUnusedExclusions(Selection selection) {
+    return selection.excluded().stream()
+        .filter(path -> !usedExclusions.contains(path))
+        .filter(path -> isBelowFoundPath(path) || mayBeLinkedToFoundIdentity(path))
+        .sorted()
+        .toList();
+  }
+
+  private boolean isBelowFoundPath(String excluded) {
+    return PathPrefixes.selfAndParents(excluded).stream().anyMatch(found::contains);
+  }
+
+  /** For example, an excluded entity can be a member of a requested group. */
+  private boolean mayBeLinkedToFoundIdentity(String excluded) {
+    return found.stream().anyMatch(path -> WantedPath.of(path).mayLinkTo(WantedPath.of(excluded)));
+  }
+}
