@@ -1,0 +1,54 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * Rewrites the user's paths to their spelling in the snapshot. Only the snapshot shows which part
+ * of a path is a namespace, and in what form the server stored a name.
+ */
+record RequestNormalizer(SnapshotMounts older) {
+  RecoveryRequest normalize(RecoveryRequest typed) throws IOException {
+    return new RecoveryRequest(
+        typed.api(),
+        normalize(typed.selection()),
+        normalize(typed.commandLineSelection()),
+        normalize(typed.oldCredentials()),
+        typed.version(),
+        typed.options(),
+        typed.secretChoice());
+  }
+
+  private Selection normalize(Selection typed) throws IOException {
+    List<WantedPath> paths = typed.paths().stream().map(this::normalize).toList();
+    List<String> excluded =
+        typed.excluded().stream().map(path -> normalize(WantedPath.of(path)).path()).toList();
+    Map<String, String> stored =
+        new StoredSpellings(older)
+            .resolve(
+                Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
+                    .collect(Collectors.toSet()));
+    return new Selection(
+        paths.stream()
+            .map(path -> path.withSourcePath(stored.getOrDefault(path.path(), path.path())))
+            .toList(),
+        excluded.stream().map(path -> stored.getOrDefault(path, path)).toList());
+  }
+
+  private WantedPath normalize(WantedPath typed) {
+    String namespace = older.namespacePathOf(typed.path());
+    WantedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
+    Optional<NamespacedMount> mount = older.findMountOf(path.path());
+    return mount.isPresent() && Router.isMount(path, mount.get()) ? path.asPrefix() : path;
+  }
+}
