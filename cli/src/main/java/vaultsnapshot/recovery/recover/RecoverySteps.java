@@ -44,7 +44,10 @@ import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
-/** Turns the planner's final decisions about the items into the steps of a {@link WritePlan}. */
+/**
+ * Turns the planner's decisions about the items into the steps of a {@link WritePlan}. It also
+ * makes the last changes to the draft, which depend on whether the run really pauses.
+ */
 record RecoverySteps(
     RecoveryRequest request,
     SnapshotMounts older,
@@ -56,79 +59,103 @@ record RecoverySteps(
   /**
    * Builds the plan's steps, skips and notices.
    *
+   * @param repairs the requests that make recovered items work again, such as a password rotation
    * @param absent the skips for the requested paths that the snapshot doesn't have
-   * @param ofRoutes the notices that arose while each path's route was chosen
+   * @param routeNotices the notices that arose while each path's route was chosen
    */
-  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
+  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absent, List<Note> routeNotices)
       throws IOException, InterruptedException {
-    RoleWrites roles = settlePause();
-    skipMovesThatMayRevokeOperatorToken();
-    PauseContent pause = roles.isEmpty() ? draft.pause() : PauseContent.NOTHING;
-    List<Skip> skipped = findSkipped(absent, pause, roles);
+    RoleWrites rolesInsteadOfPause = findRoleWritesInsteadOfPause();
+    if (rolesInsteadOfPause.isEmpty()) {
+      moveAccessItemsIntoPause();
+    }
+    refuseMovesThatMayRevokeOperatorToken();
 
-    Map<String, PlannedChange> changes = describe(pause);
-    List<PlannedChange> pauseChanges =
-        changes.keySet().stream().filter(draft::isAssignedToPause).map(changes::get).toList();
-    changes.keySet().removeIf(draft::isAssignedToPause);
+    // The draft is final from here on.
+    PauseContent pause = rolesInsteadOfPause.isEmpty() ? draft.pause() : PauseContent.NOTHING;
+    List<Skip> skipped = findSkipped(absent, pause, rolesInsteadOfPause);
+    List<PlannedChange> recordChanges = new ArrayList<>();
+    Map<String, PlannedChange> apiChanges = new LinkedHashMap<>();
+    describe(pause)
+        .forEach((key, change) -> {
+          if (draft.isAssignedToPause(key)) {
+            recordChanges.add(change);
+          } else {
+            apiChanges.put(key, change);
+          }
+        });
+
     List<WriteStep> steps = new ArrayList<>();
-    if (!pause.isEmpty()) {
-      steps.add(WriteStep.pause(pauseChanges));
+    if (pause.isEmpty()) {
+      recordChanges.forEach(role -> steps.addAll(rolesInsteadOfPause.steps(role)));
     } else {
-      pauseChanges.forEach(role -> steps.addAll(roles.steps(role)));
+      steps.add(WriteStep.pause(recordChanges));
     }
-    for (WantedWrite.Repair repair : repairs) {
-      PlannedChange change =
-          Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false);
-      steps.add(Repairs.step(repair, change, request::api));
-    }
+    repairs.forEach(repair -> steps.add(repairStep(repair)));
     Task<OperatorAccess> operator = Task.memoize(() -> OperatorAccess.read(request.api()));
-    steps.addAll(apiPlanner.steps().build(draft, changes, operator));
-    for (PlannedIdentities each : identities) {
-      if (!each.writes().isEmpty() && !each.isAssignedToPause(draft)) {
-        steps.addAll(each.steps(changes, operator.run(), request.api()));
-        skipped.addAll(Obstacles.findOperatorEntityDisabled(each.writes(), operator.run()));
-      }
+    steps.addAll(apiPlanner.steps().build(draft, apiChanges, operator));
+    for (PlannedIdentities each : identitiesWrittenByApi()) {
+      steps.addAll(each.steps(apiChanges, operator.run(), request.api()));
+      skipped.addAll(Obstacles.findOperatorEntityDisabled(each.writes(), operator.run()));
     }
+
+    List<Note> notices = notices(routeNotices, pause);
     WritePlan plan =
-        new WritePlan(
-            steps,
-            pause,
-            skipped,
-            notices(ofRoutes, pause),
-            draft.unchangedCount(),
-            request.api()::ping);
-    if (!plan.plan().paths().collect(Collectors.toSet()).containsAll(writtenPaths())) {
-      throw new IllegalStateException("A difference has no step that writes it");
-    }
+        new WritePlan(steps, pause, skipped, notices, draft.unchangedCount(), request.api()::ping);
+    requireStepForEachWrite(plan);
     return plan.orderedFor(new LiveOperatorRights(request.api(), older));
   }
 
   /**
-   * Decides whether the run really pauses. If the pause would only write roles that the API can
-   * write too, it returns those API writes instead. Otherwise it returns no writes, and moves the
-   * plan's policies, entities and groups into the pause where possible.
+   * Returns the API writes that make the draft's pause unnecessary, because it would only write
+   * roles that the API can write too. Otherwise, and with {@code --exact}, returns no writes.
    */
-  private RoleWrites settlePause() throws IOException, InterruptedException {
-    if (draft.pause().isEmpty()) {
+  private RoleWrites findRoleWritesInsteadOfPause() throws IOException, InterruptedException {
+    if (draft.pause().isEmpty() || request.allows(RecoverOption.EXACT)) {
       return RoleWrites.NONE;
     }
     CurrentCluster cluster = pausePlanner.current();
-    RoleWrites roles =
-        request.allows(RecoverOption.EXACT)
-            ? RoleWrites.NONE
-            : RoleWrites.insteadOf(draft.pauseParts(), cluster, older, differencesToWrite());
-    if (roles.isEmpty() && cluster.canWriteAccessItemsInPause(older.snapshot())) {
-      // Items that move into the pause keep the differences found through the API. A saved plan's
-      // MACs are computed from those, so comparing storage records instead would invalidate the
-      // saved plan.
-      new PoliciesInPause(older, cluster.mounts())
-          .inPause(writtenPaths())
-          .forEach((path, content) -> draft.assignToPause(path.text(), content, true));
-      for (PlannedIdentities each : identities) {
-        each.assignToPause(draft, older);
-      }
+    return RoleWrites.insteadOf(draft.pauseParts(), cluster, older, differencesToWrite());
+  }
+
+  /**
+   * Moves the plan's policies, entities and groups into the pause, if there is one that can write
+   * them. They then change atomically.
+   */
+  private void moveAccessItemsIntoPause() throws IOException, InterruptedException {
+    if (draft.pause().isEmpty()
+        || !pausePlanner.current().canWriteAccessItemsInPause(older.snapshot())) {
+      return;
     }
-    return roles;
+    // Items that move into the pause keep the differences found through the API. A saved plan's
+    // MACs are computed from those, so comparing storage records instead would invalidate the
+    // saved plan.
+    new PoliciesInPause(older, pausePlanner.currentMounts())
+        .inPause(writtenPaths())
+        .forEach((path, content) -> draft.assignToPause(path.text(), content, /* hasApi= */ true));
+    for (PlannedIdentities each : identities) {
+      each.assignToPause(draft, older);
+    }
+  }
+
+  private WriteStep repairStep(WantedWrite.Repair repair) {
+    FullPath path = repair.item().path();
+    PlannedChange change =
+        Repairs.describe(repair).asChange(path, Optional.empty(), /* pause= */ false);
+    return Repairs.step(repair, change, request::api);
+  }
+
+  private List<PlannedIdentities> identitiesWrittenByApi() {
+    return identities.stream()
+        .filter(each -> !each.writes().isEmpty() && !each.isAssignedToPause(draft))
+        .toList();
+  }
+
+  private void requireStepForEachWrite(WritePlan plan) {
+    Set<FullPath> pathsWithStep = plan.plan().paths().collect(Collectors.toSet());
+    if (!pathsWithStep.containsAll(writtenPaths())) {
+      throw new IllegalStateException("A difference has no step that writes it");
+    }
   }
 
   private Map<FullPath, Difference> differencesToWrite() {
@@ -136,15 +163,20 @@ record RecoverySteps(
         .collect(Collectors.toMap(path -> path, path -> draft.differenceOf(path.text())));
   }
 
-  private List<Skip> findSkipped(List<Skip> absent, PauseContent pause, RoleWrites roles)
+  private List<Skip> findSkipped(
+      List<Skip> absent, PauseContent pause, RoleWrites rolesInsteadOfPause)
       throws IOException, InterruptedException {
     List<Skip> skipped = new ArrayList<>(apiPlanner.skipped());
     draft
         .decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(PlanDraft.pathOf(key))));
     skipped.addAll(absent);
+
+    // Finding obstacles needs a snapshot of the cluster, so it is limited to runs that have one.
+    // Other runs rely on refuseMovesThatMayRevokeOperatorToken.
+    boolean writesRecords = !pause.isEmpty() || !rolesInsteadOfPause.isEmpty();
     boolean mustCheckParentTokens = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
-    if (!pause.isEmpty() || !roles.isEmpty() || mustCheckParentTokens) {
+    if (writesRecords || mustCheckParentTokens) {
       skipped.addAll(findObstacles(pause));
     }
     return skipped;
@@ -164,7 +196,7 @@ record RecoverySteps(
    * auth method's tokens and their children, and only a snapshot of the cluster shows a token's
    * parent. So without such a snapshot, the token must be an orphan.
    */
-  private void skipMovesThatMayRevokeOperatorToken() throws IOException, InterruptedException {
+  private void refuseMovesThatMayRevokeOperatorToken() throws IOException, InterruptedException {
     for (String path : movedAuthMethods()) {
       if (!pausePlanner.hasReadCluster() && !request.api().lookUpToken().isOrphan()) {
         draft.refuse(path, ItemProblem.TOKEN_PARENT_UNKNOWN.note());
@@ -179,8 +211,8 @@ record RecoverySteps(
         .collect(Collectors.toSet());
   }
 
-  private List<Note> notices(List<Note> ofRoutes, PauseContent pause) {
-    List<Note> notices = new ArrayList<>(ofRoutes);
+  private List<Note> notices(List<Note> routeNotices, PauseContent pause) {
+    List<Note> notices = new ArrayList<>(routeNotices);
     notices.addAll(apiPlanner.notices(draft));
     notices.addAll(PlanNotice.ofWholeMounts(pause.mounts()));
     if (draft.decisions().values().stream()
@@ -219,6 +251,10 @@ record RecoverySteps(
     return changes;
   }
 
+  /**
+   * Counts who holds each policy. A snapshot of the cluster is the better source, but only {@code
+   * --exact} justifies taking one for this purpose.
+   */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasReadCluster() || request.allows(RecoverOption.EXACT)) {
       return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);
@@ -226,6 +262,7 @@ record RecoverySteps(
     return LivePolicyHolders.read(request.api().inNamespace(namespace));
   }
 
+  /** Finds what makes the writes unsafe, such as a change that locks the operator out. */
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
     // Moving or replacing an auth method revokes its tokens, so find out whether that would include
     // the command's own token.
