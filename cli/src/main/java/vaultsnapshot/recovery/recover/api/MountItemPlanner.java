@@ -1,0 +1,349 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.api.Policies;
+
+/**
+ * Compares the requested items of one mount with the running cluster. It adds the decisions to the
+ * draft, and the writes to the steps. It reads the mount from the snapshot once, however many
+ * requested paths lie in it.
+ */
+final class MountItemPlanner {
+  private final RecoveryRequest request;
+  private final PlanDraft draft;
+  private final ApiSteps steps;
+  private final RecoverComparedPaths comparedPaths;
+  private final NamespacedMount mount;
+  private final LiveMount live;
+  private final ApiKind kind;
+  private final Selection selection;
+  private final ApiItemSource source;
+  private final ApiItems items;
+  private final MountItemReader reader;
+
+  /** The draft's keys of the items that this mount's step writes. */
+  private final Set<String> writtenKeys = ConcurrentHashMap.newKeySet();
+
+  private final Set<String> identityPaths = new HashSet<>();
+
+  /**
+   * What planning a mount has found besides decisions and steps.
+   *
+   * @param identityPaths the selected entities, groups and local aliases, which aren't compared
+   * @param writeNotices the notices that only apply if the final plan writes to the mount
+   * @param driftNotices the notices about changes to the mount that matter even without a write
+   */
+  record Result(
+      Set<String> identityPaths,
+      List<Skip> skipped,
+      List<Note> writeNotices,
+      List<Note> driftNotices) {}
+
+  /**
+   * Prepares to plan some paths of a mount in the snapshot.
+   *
+   * @param live the mount that receives the items. If it doesn't exist, the plan enables it
+   */
+  MountItemPlanner(
+      RecoveryRequest request,
+      SnapshotMounts older,
+      PlanDraft draft,
+      ApiSteps steps,
+      RecoverComparedPaths comparedPaths,
+      NamespacedMount mount,
+      LiveMount live,
+      List<WantedPath> paths)
+      throws IOException, InterruptedException {
+    this.request = request;
+    this.draft = draft;
+    this.steps = steps;
+    this.comparedPaths = comparedPaths;
+    this.mount = mount;
+    this.live = live;
+    this.kind = ApiKind.of(mount.entry()).orElseThrow();
+    this.selection = request.selection().with(paths);
+    this.source =
+        new ApiItemSource(
+            request, older, mount, live, selection, this::recordAndTestCompared, draft::isLeftOut);
+    this.items = kind.itemsOf(source);
+    this.reader = new MountItemReader(source, items);
+  }
+
+  Result plan(LiveMounts liveMounts) throws IOException, InterruptedException {
+    // The items come first: reading them shows which are deleted, and which paths are found.
+    reader.forEach(
+        item -> draft.matches().markFound(selection, mount.pathText() + item.name()),
+        this::compare);
+    List<Skip> skipped = new ArrayList<>();
+    for (String name : items.deletedNames()) {
+      skipped.add(omitted(mount.path().resolve(name), MergeSkipReason.ALREADY_DELETED.note()));
+    }
+    List<ApiItem> settings = selectSettings();
+    if (selection.paths().stream().noneMatch(draft.matches()::isFound)) {
+      return new Result(identityPaths, skipped, List.of(), List.of());
+    }
+
+    for (ApiItem item : settings) {
+      compare(item);
+    }
+    List<Note> writeNotices = new ArrayList<>();
+    planDestination().ifPresent(writeNotices::add);
+    writeNotices.addAll(lostEngineNotices(liveMounts));
+    skipped.addAll(findUncomparedItems());
+    addStep(settings);
+    return new Result(identityPaths, skipped, writeNotices, driftNotices());
+  }
+
+  /**
+   * Records that the snapshot has an item, and returns whether this class compares it. Selected
+   * items are left to other planners if they are identities, or assigned to the pause.
+   */
+  private boolean recordAndTestCompared(String path) {
+    if (!draft.matches().recordAndTestSelected(selection, path)) {
+      return false;
+    }
+    if (kind == ApiKind.IDENTITY) {
+      identityPaths.add(path);
+    }
+    boolean hasOtherPlanner = kind == ApiKind.IDENTITY || draft.isAssignedToPause(path);
+    if (hasOtherPlanner) {
+      draft.matches().markFound(selection, path);
+    }
+    return !hasOtherPlanner;
+  }
+
+  private boolean recordAndTestSelectedForApi(String path) {
+    return draft.matches().recordAndTestSelected(selection, path) && !draft.isAssignedToPause(path);
+  }
+
+  /**
+   * Returns the mount's settings that the run should write, and marks their paths as found. These
+   * are the selected settings, or all of them if the mount must be enabled again, even if the user
+   * wants only one secret.
+   */
+  private List<ApiItem> selectSettings() throws IOException, InterruptedException {
+    List<ApiItem> wanted = new ArrayList<>();
+    boolean isWholeMount = isMountRequested() && source.targetOf("").isEmpty();
+    boolean needsMountSettings = mount.entry().isUserMounted() && (isWholeMount || !live.exists());
+    if (needsMountSettings && !selection.excludes(mount.pathText())) {
+      wanted.add(MountSettings.ofMount(mount.entry(), live));
+    }
+
+    for (ApiItem item : items.settings()) {
+      String path = mount.pathText() + item.name();
+      boolean isSelected = recordAndTestSelectedForApi(path);
+      if (isSelected) {
+        // Settings don't mark a request for the whole mount as found, so that a mount with
+        // nothing but settings counts as empty.
+        selection.pathsOf(path).stream()
+            .filter(typed -> !nameOf(typed).isEmpty())
+            .forEach(draft.matches()::markFound);
+      }
+
+      boolean keepsName = source.targetOf(item.name()).equals(item.name());
+      boolean isNeededByNewMount = !live.exists() && !selection.excludes(path);
+      if (keepsName && (isSelected || isNeededByNewMount)) {
+        wanted.add(item);
+      } else if (live.exists()
+          && !draft.isAssignedToPause(path)
+          && item.sharedPathSuffix().isEmpty()) {
+        comparedPaths.addUnrequested(
+            live.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
+      }
+    }
+    return wanted;
+  }
+
+  private void compare(ApiItem item) throws IOException, InterruptedException {
+    String key = reader.keyOf(item);
+    boolean isNamed = source.isNamed(item.name()) && item.sharedPathSuffix().isEmpty();
+    if (live.exists()) {
+      draft.compare(key, reader.comparisonOf(item), isNamed);
+    } else if (!equalsDefaultsOfNewEngine(item)) {
+      draft.compare(key, () -> LiveComparison.of(item.differenceInNewEngine().read()), isNamed);
+    }
+
+    if (!draft.writes(key)) {
+      return;
+    }
+    if (kind == ApiKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
+      steps.addPolicy(mount.namespace(), key, reader.comparisonOf(item));
+    } else {
+      writtenKeys.add(key);
+    }
+  }
+
+  /** Such settings are skipped, or the plan would count them as matching in a missing mount. */
+  private static boolean equalsDefaultsOfNewEngine(ApiItem item)
+      throws IOException, InterruptedException {
+    return Task.runOrEmptyOnPermanentFailure(() -> item.differenceInNewEngine().read())
+        .equals(Optional.of(Difference.SAME));
+  }
+
+  /** Plans to enable the receiving mount if it is missing, and returns the notice that says so. */
+  private Optional<Note> planDestination() {
+    if (live.exists()) {
+      if (mount.entry().isUserMounted()) {
+        comparedPaths.addDestination(live);
+      }
+      return Optional.empty();
+    }
+    MissingEngine missing =
+        new MissingEngine(live, mount.entry(), request.displayPath(live.fullPath()));
+    steps.enable(missing);
+    return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), missing.command()));
+  }
+
+  /** Says what the API can't recover if the snapshot's engine was disabled or replaced. */
+  private List<Note> lostEngineNotices(LiveMounts liveMounts)
+      throws IOException, InterruptedException {
+    List<Note> notices = new ArrayList<>();
+    if (isReplacedByOtherEngine()) {
+      notices.add(PlanNotice.DIFFERENT_ENGINE.noteAbout(livePath()));
+    }
+    if (isEngineLost()) {
+      boolean canBeWhole = liveMounts.isOriginalNamespace(source.older, mount.namespace());
+      Optional<PlanNotice> loss = items.noticeIfEngineIsGone();
+      if (loss.isPresent()) {
+        notices.add(
+            canBeWhole
+                ? loss.get().noteAbout(livePath())
+                : loss.get().noteAbout(livePath(), PlanNotice.IN_OTHER_NAMESPACE));
+      }
+    }
+    return notices;
+  }
+
+  private List<Note> driftNotices() {
+    List<Note> notices = new ArrayList<>();
+    // If the user asked for the whole mount, the plan has an entry for the move instead.
+    boolean isMoved = isOriginalEngine() && !live.fullPath().equals(mount.pathText());
+    if (isMoved && !isMountRequested() && !source.hasOtherTarget()) {
+      notices.add(PlanNotice.FOLLOWS_MOVED_MOUNT.noteAbout(livePath()));
+    }
+    notices.addAll(items.engineChangeNotices());
+    return notices;
+  }
+
+  /** Returns a skip for each item under a requested prefix that the API can't compare. */
+  private List<Skip> findUncomparedItems() throws IOException, InterruptedException {
+    if (kind == ApiKind.KV || selection.paths().stream().noneMatch(WantedPath::isPrefix)) {
+      return List.of();
+    }
+    // Search a lost engine too, so that an exclusion of such an item counts as used.
+    Set<String> paths =
+        UncomparedItems.find(source.older, mount, kind, this::recordAndTestSelectedForApi);
+    if (isEngineLost()) {
+      return List.of();
+    }
+    return paths.stream()
+        .map(path -> omitted(new FullPath(path), IntendedOmission.UNCOMPARED.note()))
+        .toList();
+  }
+
+  private void addStep(List<ApiItem> settings) {
+    List<String> settingKeys = settings.stream().map(reader::keyOf).toList();
+    Predicate<String> isSecret = key -> kind == ApiKind.KV && !settingKeys.contains(key);
+    List<String> issuerKeys =
+        writtenKeys.stream()
+            .filter(key -> kind == ApiKind.PKI && key.startsWith(live.fullPath() + "issuer/"))
+            .toList();
+    steps.add(
+        new ApiSteps.ItemGroup(
+            kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
+            live.api().namespace(),
+            writtenKeys,
+            isSecret,
+            new MountWriteOrder(reader, draft, settings, issuerKeys)));
+  }
+
+  /** Returns the requested paths that {@link #plan} didn't find, each with the reasons. */
+  Map<WantedPath, List<Note>> explainAbsentPaths() throws IOException {
+    List<WantedPath> absent =
+        selection.paths().stream().filter(path -> !draft.matches().isFound(path)).toList();
+    Map<String, Note> reasons = items.explainAbsence(absent.stream().map(this::nameOf).toList());
+    Map<WantedPath, List<Note>> explained = new LinkedHashMap<>();
+    for (WantedPath path : absent) {
+      Note reason = reasons.get(nameOf(path));
+      if (reason == null && draft.matches().lacksTrailingSlash(path)) {
+        throw missingSlashError(path);
+      }
+      explained.put(path, List.of(reason != null ? reason : ItemProblem.NOT_IN_SNAPSHOT.note()));
+    }
+    return explained;
+  }
+
+  private ExplainedException missingSlashError(WantedPath path) {
+    // Users may type sys/mounts/PATH or sys/auth/PATH to mean a mount, but the only item under
+    // those paths is the mount's tune settings. Point them to the mount's own path.
+    if (kind == ApiKind.SYSTEM && nameOf(path).matches("(mounts|auth)/.+")) {
+      String mountPath = mount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
+      return new ExplainedException(
+          "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
+              + Printable.shellWord(request.displayPath(mountPath)));
+    }
+    return new ExplainedException(
+        "This path is not an item, but has items under it. To recover all of them, use "
+            + Printable.shellWord(request.displayPath(path.path()) + "/"));
+  }
+
+  private boolean isMountRequested() {
+    return source.requestedNames().contains("");
+  }
+
+  private boolean isOriginalEngine() {
+    return live.exists() && live.uuid().equals(mount.uuid());
+  }
+
+  private boolean isReplacedByOtherEngine() {
+    return live.exists() && !isOriginalEngine() && live.fullPath().equals(mount.pathText());
+  }
+
+  private boolean isEngineLost() {
+    return !live.exists() || isReplacedByOtherEngine();
+  }
+
+  private FullPath livePath() {
+    return new FullPath(live.fullPath());
+  }
+
+  private String nameOf(WantedPath path) {
+    return path.path().substring(mount.pathText().length());
+  }
+
+  private static Skip omitted(FullPath path, Note reason) {
+    return new Skip(path, Skip.Category.OMITTED, reason);
+  }
+}

@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
+import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.write.api.ApiItem;
+
+/**
+ * Reads one mount's wanted items from the snapshot. There can be too many to keep in memory, so
+ * they are read once for the plan, and again for the writes.
+ */
+record MountItemReader(ApiItemSource source, ApiItems items) {
+  /**
+   * Passes each wanted item to two callbacks.
+   *
+   * @param onRead the first callback, which runs on the calling thread
+   * @param action the second callback, which runs for several items in parallel, unless they depend
+   *     on or disturb each other
+   */
+  void forEach(Consumer<ApiItem> onRead, Receiver<ApiItem> action)
+      throws IOException, InterruptedException {
+    List<ApiItem> last = new ArrayList<>();
+    ParallelCalls.run(
+        source.live.api().parallelism(),
+        calls ->
+            items.read(item -> {
+              onRead.accept(item);
+              if (items.areOrdered()) {
+                action.accept(item);
+              } else if (items.disturbsOthers(item)) {
+                last.add(item);
+              } else {
+                calls.add(() -> action.accept(item));
+              }
+            }));
+    for (ApiItem item : last) {
+      action.accept(item);
+    }
+  }
+
+  /**
+   * Returns an item's key in the {@link PlanDraft}, which is based on the path it is written to.
+   */
+  String keyOf(ApiItem item) {
+    return source.live.fullPath() + source.targetOf(item.name()) + item.sharedPathSuffix();
+  }
+
+  /** Returns a task that compares an item with the running cluster each time that it runs. */
+  Task<LiveComparison> comparisonOf(ApiItem item) {
+    return () -> item.comparer().compare(source.targetOf(item.name()));
+  }
+}

@@ -1,0 +1,53 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.KvVersionLimits;
+
+/**
+ * Supplies one mount's items to its step when the plan is applied: first the settings, then the
+ * other items. It holds back the items that would be unsafe after a failed write.
+ *
+ * @param issuerKeys the draft's keys of the PKI issuers that the step writes
+ */
+record MountWriteOrder(
+    MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerKeys)
+    implements ApiSteps.Reader {
+
+  @Override
+  public void forEach(StepWriter writer, ApiSteps.Action write)
+      throws IOException, InterruptedException {
+    ApiItemSource source = reader.source();
+    if (source.live.exists() && source.mount.entry().isUserMounted()) {
+      source.live.requireUnchanged();
+    }
+
+    for (ApiItem item : settings) {
+      String key = reader.keyOf(item);
+      write.run(key, reader.comparisonOf(item));
+      // Under the wrong KV limits, writing a secret could destroy versions that the plan keeps.
+      boolean changesLimits = KvVersionLimits.includesLimitField(draft.differenceOf(key).fields());
+      if (changesLimits && writer.failRestIfBlockedBy(PlanDraft.pathOf(key))) {
+        return;
+      }
+    }
+    reader.items().requirePlannedSettings();
+
+    reader.forEach(
+        _ -> {},
+        item -> {
+          boolean isHeldBack = item.name().startsWith("roles/") && failRestIfIssuerFailed(writer);
+          if (!isHeldBack) {
+            write.run(reader.keyOf(item), reader.comparisonOf(item));
+          }
+        });
+  }
+
+  /** An imported CA is unrestricted until its settings are written, so no role may use it. */
+  private boolean failRestIfIssuerFailed(StepWriter writer) {
+    return issuerKeys.stream().map(PlanDraft::pathOf).anyMatch(writer::failRestIfBlockedBy);
+  }
+}
