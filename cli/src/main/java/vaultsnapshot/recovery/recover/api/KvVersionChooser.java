@@ -1,0 +1,93 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+
+/**
+ * Chooses which version of each KV secret is read from the snapshot, and remembers the secrets that
+ * it passes over. Its results are complete once {@link KvSecrets#read} has returned.
+ */
+final class KvVersionChooser implements KvSecrets.SecretFilter {
+  private final ApiItemSource source;
+  private final Set<String> deleted = new TreeSet<>();
+  private final Map<String, Note> reasonsByUnusableName = new HashMap<>();
+  private final Map<String, JsonObject> withoutVersions = new HashMap<>();
+  private boolean hasSecretNamedConfig;
+
+  KvVersionChooser(ApiItemSource source) {
+    this.source = source;
+  }
+
+  @Override
+  public boolean recordAndTestWanted(String name) {
+    hasSecretNamedConfig |= name.equals(KvItems.CONFIG);
+    return source.recordAndTestWanted(name);
+  }
+
+  /**
+   * Chooses the version to recover. A secret that is deleted in the snapshot is recovered only if
+   * the user names it, because the deletion may be intended.
+   */
+  @Override
+  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    String name = secret.name();
+    if (!recordAndTestWanted(name)) {
+      return Optional.empty();
+    }
+    boolean needsValue =
+        source.request.version().isPresent() || source.request.secretChoice().isLimitedToFields();
+    if (secret.currentVersion() == 0 && !needsValue) {
+      withoutVersions.put(name, secret.settings());
+      return Optional.empty();
+    }
+    if (!source.isNamed(name) && secret.isDeleted(takenAt)) {
+      deleted.add(name);
+      return Optional.empty();
+    }
+    Optional<Long> version = source.request.version();
+    Optional<String> reason = KvSecrets.whyUnreadable(source.displayPath(name), secret, version);
+    if (reason.isPresent()) {
+      reject(name, ItemProblem.ERROR.note(reason.get()));
+      return Optional.empty();
+    }
+    return Optional.of(secret.numberOf(version));
+  }
+
+  /** Records why a secret counts as absent, although the snapshot has it. */
+  void reject(String name, Note reason) {
+    reasonsByUnusableName.put(name, reason);
+  }
+
+  /** Returns why nothing was recovered at a name or prefix, if the snapshot has secrets there. */
+  Optional<Note> whyPassedOver(String name) {
+    boolean isPrefix = name.isEmpty() || name.endsWith("/");
+    long deletedBelow =
+        isPrefix ? deleted.stream().filter(each -> each.startsWith(name)).count() : 0;
+    if (deletedBelow > 0) {
+      return Optional.of(ItemProblem.ONLY_DELETED_SECRETS.note(deletedBelow));
+    }
+    return Optional.ofNullable(reasonsByUnusableName.get(name));
+  }
+
+  Set<String> deletedNames() {
+    return deleted;
+  }
+
+  /** Returns the metadata settings of the secrets that have no version, by secret name. */
+  Map<String, JsonObject> secretsWithoutVersion() {
+    return withoutVersions;
+  }
+
+  boolean hasSecretNamedConfig() {
+    return hasSecretNamedConfig;
+  }
+}
