@@ -1,10 +1,12 @@
 package vaultsnapshot.recovery.recover.identity;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,18 +41,27 @@ final class IdentityDecisions {
 
   private final RecoveryRequest request;
   private final FullPath mount;
-  private final IdentityDifferences remarks;
+  private final IdentityDifferences differences;
   private final PlanDraft draft;
   private final Outcome outcome;
   private final Outcome withOverwrite;
+
+  /** The writes of {@code withOverwrite}, by the ID of the entity or group that they recover. */
   private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
-  private final Map<String, List<UnrevertedChange>> notesById;
+
+  private final Map<String, List<UnrevertedChange>> unrevertedById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
 
-  /** The writes of this run that no plan entry describes yet, by entity or group ID. */
-  private final Map<String, List<WantedWrite.EntityOrGroup>> unlistedWrites;
-
-  private final Map<String, Set<String>> idsByEntry = new TreeMap<>();
+  /** What the plan says about a requested entity, group or local alias. */
+  private enum Verdict {
+    /** A conflict, such as a name that is taken, prevents its recovery. */
+    BLOCKED,
+    WRITTEN,
+    /** It is a local alias whose entity neither exists nor is recovered. */
+    ENTITY_MISSING,
+    /** It matches the snapshot, or only {@code --overwrite} would change it. */
+    UNCHANGED
+  }
 
   /**
    * Prepares the decisions for one namespace.
@@ -62,167 +73,147 @@ final class IdentityDecisions {
   IdentityDecisions(
       RecoveryRequest request,
       FullPath mount,
-      IdentityDifferences remarks,
+      IdentityDifferences differences,
       PlanDraft draft,
       Outcome outcome,
       Outcome withOverwrite) {
     this.request = request;
     this.mount = mount;
-    this.remarks = remarks;
+    this.differences = differences;
     this.draft = draft;
     this.outcome = outcome;
     this.withOverwrite = withOverwrite;
     this.overwriteWrites = withOverwrite.merged().writesByOriginal();
-    this.notesById =
+    this.unrevertedById =
         outcome.merged().mergeResult().unreverted().stream()
-            .collect(Collectors.groupingBy(note -> note.item().id()));
+            .collect(Collectors.groupingBy(change -> change.item().id()));
     this.cyclicSubgroups = findCyclicSubgroups();
-    this.unlistedWrites = outcome.merged().writesByOriginal();
   }
 
   /**
    * Adds a decision for each requested entity and group to the draft. Returns the IDs of the
-   * entities and groups that each decision covers, by the decision's key in the draft. Call this
-   * only once, because it consumes the writes.
+   * entities and groups that each decision covers, by the decision's key in the draft.
    *
    * @param wanted the requested entities and groups from the snapshot, by their paths including the
    *     namespace. A local alias's path maps to the alias's entity
    */
   Map<String, Set<String>> decide(Map<String, Identity> wanted) {
-    wanted.forEach(this::decideRequested);
-    decideUnrequested(wanted);
+    Map<String, Set<String>> idsByEntry = new TreeMap<>();
+    // A write is listed once, even if the user requests two local aliases of the same entity.
+    Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesByOriginal();
+    wanted.forEach((path, original) -> {
+      String id = outcome.merged().idOf(original);
+      List<WantedWrite.EntityOrGroup> writes = unlisted.getOrDefault(id, List.of());
+      Verdict verdict = verdictOn(path, original, writes);
+      addRequested(path, original, writes, verdict);
+      idsByEntry.put(path, idsOf(id, writes));
+      if (verdict == Verdict.WRITTEN) {
+        unlisted.remove(id);
+      }
+    });
+
+    // Without --overwrite, the remaining entries only report what that option would remove.
+    Collection<List<WantedWrite.EntityOrGroup>> unrequested =
+        request.overwrite() ? unlisted.values() : overwriteWritesExcept(wanted.values());
+    idsByEntry.putAll(addUnrequested(unrequested, wanted.keySet()));
     return idsByEntry;
   }
 
-  private void decideRequested(String path, Identity original) {
-    String id = outcome.merged().idOf(original);
-    List<WantedWrite.EntityOrGroup> own = unlistedWrites.getOrDefault(id, List.of());
-    Optional<Identity> current = outcome.before().get(id);
-    boolean exists = current.isPresent();
-    boolean isNamed = request.selection().hasExactPath(path);
+  private Verdict verdictOn(
+      String path, Identity original, List<WantedWrite.EntityOrGroup> writes) {
+    boolean exists = findCurrent(original).isPresent();
     boolean isLocalAlias = !path.endsWith(original.path());
+    boolean isCreated = !exists && !writes.isEmpty();
 
-    UnrevertedChange conflict = withOverwrite.blocked().get(original.id());
-    boolean isWritten = !own.isEmpty() && (request.overwrite() || !exists || isLocalAlias);
-    Difference difference;
-    if (conflict != null && (own.isEmpty() || exists)) {
-      difference = describeConflict(conflict, isNamed, exists);
-    } else if (isWritten) {
-      boolean replaces = request.overwrite() && (exists || outcome.replacesNamesakeOf(original));
-      difference = describe(original, own, outcome, replaces ? State.LOSES_VALUE : State.MISSING);
-      unlistedWrites.remove(id);
-    } else if (isLocalAlias && withOverwrite.merged().resultOf(original).isEmpty()) {
-      difference = Difference.notWrittenBecause(ItemProblem.ENTITY_MISSING.note());
-    } else {
-      difference = describeWhatOverwriteWouldDo(original);
+    // A conflict that only --overwrite would run into doesn't stop the creation of a missing item.
+    if (withOverwrite.blocked().containsKey(original.id()) && !isCreated) {
+      return Verdict.BLOCKED;
     }
+    // Without --overwrite, an existing group is only written to regain a recovered member, which
+    // that member's entry shows.
+    boolean isUpdated = !writes.isEmpty() && (request.overwrite() || isLocalAlias);
+    if (isCreated || isUpdated) {
+      return Verdict.WRITTEN;
+    }
+    if (isLocalAlias && withOverwrite.merged().resultOf(original).isEmpty()) {
+      return Verdict.ENTITY_MISSING;
+    }
+    return Verdict.UNCHANGED;
+  }
+
+  private void addRequested(
+      String path, Identity original, List<WantedWrite.EntityOrGroup> writes, Verdict verdict) {
+    boolean isNamed = request.selection().hasExactPath(path);
+    Difference difference =
+        switch (verdict) {
+          case BLOCKED -> describeConflict(original, isNamed);
+          case WRITTEN -> describeWrites(original, writes);
+          case ENTITY_MISSING -> Difference.notWrittenBecause(ItemProblem.ENTITY_MISSING.note());
+          case UNCHANGED -> describeWhatOverwriteWouldDo(original);
+        };
 
     difference = withLostIds(difference, original);
-    difference = withNotes(difference, notesById.getOrDefault(id, List.of()));
-    difference = withCyclicSubgroups(difference, current.orElse(original));
-    draft.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
-    idsByEntry.put(path, idsOf(id, own));
+    difference = withUnrevertedChanges(difference, original);
+    difference = withCyclicSubgroups(difference, findCurrent(original).orElse(original));
+    draft.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(writes));
+  }
+
+  /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
+  private Optional<Identity> findCurrent(Identity original) {
+    return outcome.before().get(outcome.merged().idOf(original));
+  }
+
+  private Difference describeWrites(Identity original, List<WantedWrite.EntityOrGroup> writes) {
+    boolean replaces =
+        request.overwrite()
+            && (findCurrent(original).isPresent() || outcome.replacesNamesakeOf(original));
+    State state = replaces ? State.LOSES_VALUE : State.MISSING;
+    return new IdentityWriteDescriber(mount, differences, outcome)
+        .describe(original, writes, state);
   }
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
     List<WantedWrite.EntityOrGroup> writes =
         overwriteWrites.getOrDefault(withOverwrite.merged().idOf(original), List.of());
-    return describe(original, writes, withOverwrite, State.LOSES_VALUE);
+    return new IdentityWriteDescriber(mount, differences, withOverwrite)
+        .describe(original, writes, State.LOSES_VALUE);
+  }
+
+  private Collection<List<WantedWrite.EntityOrGroup>> overwriteWritesExcept(
+      Collection<Identity> requested) {
+    Map<String, List<WantedWrite.EntityOrGroup>> writes = withOverwrite.merged().writesByOriginal();
+    requested.forEach(original -> writes.remove(withOverwrite.merged().idOf(original)));
+    return writes.values();
   }
 
   /**
    * Adds decisions for the writes to other entities and groups, such as a child group, which stores
    * the link to its parent. Such a write gets its own plan entry only if it removes something: a
    * group that only gains a member is named in that member's entry.
+   *
+   * @return the IDs that each new decision covers, by its key in the draft
    */
-  private void decideUnrequested(Map<String, Identity> wanted) {
-    // Without --overwrite, these entries only report what that option would remove.
-    wanted
-        .values()
-        .forEach(original -> overwriteWrites.remove(withOverwrite.merged().idOf(original)));
-    for (List<WantedWrite.EntityOrGroup> writes :
-        (request.overwrite() ? unlistedWrites : overwriteWrites).values()) {
+  private Map<String, Set<String>> addUnrequested(
+      Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {
+    Map<String, Set<String>> idsByEntry = new HashMap<>();
+    for (List<WantedWrite.EntityOrGroup> writes : writesByIdentity) {
       WantedWrite.EntityOrGroup write = writes.getFirst();
-      if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
+      if (differences.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path = write.item().path().text();
-        String entry = wanted.containsKey(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
-        Difference difference = remarks.of(write).withWrittenPaths(List.of(write.currentPath()));
-        draft.add(entry, Decision.of(difference, false, request.overwrite()), referencesOf(writes));
-        idsByEntry.put(entry, idsOf(write.item().id(), writes));
+        String key = requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
+        Difference difference =
+            differences.of(write).withWrittenPaths(List.of(write.currentPath()));
+        Decision decision = Decision.of(difference, /* isNamed= */ false, request.overwrite());
+        draft.add(key, decision, referencesOf(writes));
+        idsByEntry.put(key, idsOf(write.item().id(), writes));
       }
     }
+    return idsByEntry;
   }
 
   private static Set<String> idsOf(String id, List<WantedWrite.EntityOrGroup> writes) {
     return Stream.concat(Stream.of(id), writes.stream().map(write -> write.item().id()))
         .collect(Collectors.toSet());
-  }
-
-  /**
-   * Describes what recovering an entity or group changes in the running cluster.
-   *
-   * @param original the entity or group as the snapshot has it
-   * @param writes the write of that entity or group, and the removals of the identities that it
-   *     replaces
-   */
-  private Difference describe(
-      Identity original, List<WantedWrite.EntityOrGroup> writes, Outcome merge, State state) {
-    boolean keepsIds = merge.options().keepsOriginalIds();
-    Difference difference = Difference.SAME;
-    for (WantedWrite.EntityOrGroup write : writes) {
-      if (write.current().isEmpty()) {
-        difference =
-            difference.withRemarks(
-                state, List.of((keepsIds ? SideEffect.ORIGINAL_ID : SideEffect.NEW_ID).note()));
-      }
-      Difference part = remarks.of(write);
-      difference =
-          difference
-              .withFields(state, part.fields())
-              .withRemarks(
-                  state,
-                  keepsIds || write.wanted().isPresent()
-                      ? part.remarks()
-                      : List.of(SideEffect.TAKES_ALIAS.note(write.current().orElseThrow().name())))
-              .withRemarks(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
-              .withDiffFromReplacedItem(
-                  keepsIds
-                      ? remarks.ofReplacement(write, merge.merged().afterwards())
-                      : Optional.empty())
-              .withLiveValuesHashed(part.liveValuesHash());
-    }
-    List<Identity> groups =
-        merge
-            .merged()
-            .resultOf(original)
-            .map(result -> merge.merged().afterwards().groupsGainedSince(merge.before(), result))
-            .orElse(List.of());
-    List<Note> joined =
-        (original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
-            .noteIfAny(groups.stream().map(Identity::name).sorted().toList());
-    difference =
-        difference
-            .withRemarks(state, joined)
-            .withLiveValuesHashed(joined)
-            .withWrittenPaths(writtenPaths(writes, groups, merge));
-    if (merge.replacesNamesakeOf(original)) {
-      return difference.asRecreated();
-    }
-    return !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause)
-        ? difference.withMark(Mark.NEW_ID)
-        : difference;
-  }
-
-  /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
-  private List<FullPath> writtenPaths(
-      List<WantedWrite.EntityOrGroup> own, List<Identity> groups, Outcome merge) {
-    Stream<WantedWrite.EntityOrGroup> writes =
-        own.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
-    return Stream.concat(
-            writes.map(WantedWrite.EntityOrGroup::currentPath),
-            groups.stream()
-                .map(group -> mount.resolve(merge.before().get(group.id()).orElse(group).path())))
-        .toList();
   }
 
   /**
@@ -246,62 +237,67 @@ final class IdentityDecisions {
    * recover them. Only a pause can, because the API can't write them.
    */
   private Difference withLostIds(Difference difference, Identity original) {
-    boolean byName = outcome.options().matchesByName();
     if (withOverwrite.merged().recreatedIds().containsKey(original.id())) {
-
-      Difference ofRecreated =
-          difference
-              .asRecreated()
-              .withOmissions(
-                  List.of(
-                      (byName ? IntendedOmission.ID_IN_OTHER_CLUSTER : IntendedOmission.ID_OF_COPY)
-                          .note()));
-      return request.overwrite() && !byName ? ofRecreated.withMark(Mark.NEW_ID) : ofRecreated;
+      return withIdOfRecreated(difference);
     }
     List<Note> lost = new ArrayList<>();
-    // In a pause, report lost MFA secrets only without --overwrite. With that option, the merge
-    // itself reports the secrets that it leaves unchanged.
-    boolean leavesMfaSecrets =
-        outcome.options().keepsOriginalIds()
-            ? (!request.overwrite()
-                && outcome
-                    .before()
-                    .get(original.id())
-                    .filter(original::hasMfaSecretsMissingFrom)
-                    .isPresent())
-            : !original.mfaMethods().isEmpty();
-    if (leavesMfaSecrets) {
+    if (leavesOutMfaSecrets(original)) {
       lost.add(IntendedOmission.MFA_SECRETS.note());
     }
-    if (!outcome.options().keepsOriginalIds()
-        && outcome
-            .before()
-            .get(original.id())
-            .filter(
-                now -> Identity.hasOtherAliasIds(original.toDetachedPart(), now.toDetachedPart()))
-            .isPresent()) {
+    if (leavesOutAliasIds(original)) {
       lost.add(IntendedOmission.ALIAS_IDS.note());
     }
     return difference.withOmissions(lost);
+  }
+
+  /** Notes that an identity with the same name but another ID stands in for the original. */
+  private Difference withIdOfRecreated(Difference difference) {
+    Difference recreated = difference.asRecreated();
+    if (outcome.options().matchesByName()) {
+      return recreated.withOmissions(List.of(IntendedOmission.ID_IN_OTHER_CLUSTER.note()));
+    }
+    Difference noted = recreated.withOmissions(List.of(IntendedOmission.ID_OF_COPY.note()));
+    return request.overwrite() ? noted.withMark(Mark.NEW_ID) : noted;
+  }
+
+  private boolean leavesOutMfaSecrets(Identity original) {
+    if (!outcome.options().keepsOriginalIds()) {
+      return !original.mfaMethods().isEmpty();
+    }
+    // With --overwrite, the merge itself reports the secrets that a pause leaves unchanged.
+    return !request.overwrite()
+        && outcome
+            .before()
+            .get(original.id())
+            .filter(original::hasMfaSecretsMissingFrom)
+            .isPresent();
+  }
+
+  private boolean leavesOutAliasIds(Identity original) {
+    Optional<Identity> current = outcome.before().get(original.id());
+    return !outcome.options().keepsOriginalIds()
+        && current.isPresent()
+        && Identity.hasOtherAliasIds(original.toDetachedPart(), current.get().toDetachedPart());
   }
 
   /**
    * Adds notes about the memberships and aliases that aren't recovered, and about the memberships
    * that go to a recreated entity or group instead of the deleted original.
    */
-  private Difference withNotes(Difference difference, List<UnrevertedChange> notes) {
+  private Difference withUnrevertedChanges(Difference difference, Identity original) {
+    String id = outcome.merged().idOf(original);
     List<Note> lost = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
     List<Note> recreatedIds = new ArrayList<>();
-    for (UnrevertedChange note : notes) {
-      switch (note.reason()) {
-        case LINK_TO_NAMESAKE -> problems.add(note.asNote());
+    for (UnrevertedChange change : unrevertedById.getOrDefault(id, List.of())) {
+      switch (change.reason()) {
+        case LINK_TO_NAMESAKE -> problems.add(change.asNote());
         case LINKED_TO_COPY ->
             recreatedIds.add(
                 outcome.options().matchesByName()
-                    ? SideEffect.MATCHED_BY_NAME.noteAbout(note.asNote().paths())
-                    : note.asNote());
-        default -> lost.add(note.asNote());
+                    ? SideEffect.MATCHED_BY_NAME.noteAbout(change.asNote().paths())
+                    : change.asNote());
+        default -> lost.add(change.asNote());
       }
     }
     return difference
@@ -317,7 +313,9 @@ final class IdentityDecisions {
         : difference.withOmissions(List.of(IntendedOmission.CYCLIC_SUBGROUPS.noteAbout(cyclic)));
   }
 
-  private Difference describeConflict(UnrevertedChange conflict, boolean isNamed, boolean exists) {
+  private Difference describeConflict(Identity original, boolean isNamed) {
+    UnrevertedChange conflict = Objects.requireNonNull(withOverwrite.blocked().get(original.id()));
+    boolean exists = findCurrent(original).isPresent();
     // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
