@@ -1,0 +1,179 @@
+package vaultsnapshot.recovery.recover.pause;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.compare.Dependencies;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.RecordComparison;
+import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.Successors;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseItem;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * Decides about single items whose storage records have been read from both snapshots, and assigns
+ * them to the pause.
+ */
+final class RecordDecisions {
+  private final PausePlanner pausePlanner;
+  private final RecoveryRequest request;
+  private final PlanDraft draft;
+  private final Selection selection;
+  private final StoredItems items;
+  private final Successors successors;
+
+  RecordDecisions(PausePlanner pausePlanner, Selection selection, StoredItems items) {
+    this.pausePlanner = pausePlanner;
+    this.request = pausePlanner.request;
+    this.draft = pausePlanner.draft;
+    this.selection = selection;
+    this.items = items;
+    this.successors = new Successors(items.old(), items.now());
+  }
+
+  /** Refuses an item. Assigning it to the pause keeps the API planner from writing it instead. */
+  static void refuse(PlanDraft draft, String path, Note reason) {
+    draft.refuse(path, reason);
+    draft.assignToPause(path, PauseContent.NOTHING, /* hasApi= */ false);
+  }
+
+  /**
+   * Plans to reset settings to their defaults, because the older snapshot has no record of them.
+   */
+  void planDefaults(StoredItem current, NamespacedMount mount)
+      throws IOException, InterruptedException {
+    RecordComparison comparison =
+        new RecordComparison(Optional.empty(), Optional.of(current), false);
+    decide(current, mount, comparison, comparison.difference(), List.of());
+  }
+
+  /**
+   * Plans to recover an item of the older snapshot.
+   *
+   * @param isNeededByIssuer whether {@link CaRecords#neededBy} lists the item for a wanted issuer
+   */
+  void plan(StoredItem item, NamespacedMount mount, boolean isNeededByIssuer)
+      throws IOException, InterruptedException {
+    Optional<StoredItem> current = successors.inPlaceOf(item);
+    if (isNameInUse(item, current)) {
+      refuse(draft, item.path(), ItemProblem.NAME_IN_USE.note());
+      return;
+    }
+    if (current.isPresent() && CaRecords.isRevokedSince(item, current.get())) {
+      refuse(draft, item.path(), ItemProblem.ISSUER_REVOKED.note());
+      return;
+    }
+
+    boolean wantsOldCredentials = request.oldCredentials().contains(item.path());
+    RecordComparison comparison =
+        new RecordComparison(Optional.of(item), current, wantsOldCredentials);
+    Difference difference = comparison.difference();
+    if (isNeededByIssuer && item.isSettings()) {
+      // These settings name the default issuer or key, and the engine has none now. Setting one
+      // replaces nothing, so it needs no --overwrite.
+      difference = Difference.MISSING;
+    } else if (overwritesUnknownRecordUnasked(item, difference)) {
+      difference = Difference.notWrittenBecause(MergeSkipReason.UNKNOWN_RECORD.note());
+    }
+    List<RecordChange> chainRepairs =
+        items.caRecords().chainRepairsFor(item, item.path(), mount.uuid());
+    decide(item, mount, comparison, difference, chainRepairs);
+  }
+
+  /** Returns whether a different item now has this item's name, and must not be replaced. */
+  private boolean isNameInUse(StoredItem item, Optional<StoredItem> current) {
+    Optional<StoredItem> namesake = successors.namesakeOf(item);
+    if (namesake.isEmpty()) {
+      return false;
+    }
+    // A key with other key material may have encrypted or signed data.
+    return !namesake.equals(current)
+        || (item.parsedKey().type().holdsKeyMaterial()
+            && !CaRecords.haveSameMaterial(item, namesake.get()));
+  }
+
+  /**
+   * A record of an unknown type, such as an external plugin's, is only overwritten if its exact
+   * path is on the command line. Neither a prefix nor a line in a file of paths is enough.
+   */
+  private boolean overwritesUnknownRecordUnasked(StoredItem item, Difference difference) {
+    boolean isUnknown = item.parsedKey().type().form() == RecordType.Form.UNKNOWN;
+    boolean mayReplace = request.overwrite() || selection.hasExactPath(item.path());
+    return isUnknown
+        && difference.state() == State.LOSES_VALUE
+        && mayReplace
+        && !request.commandLineSelection().hasExactPath(item.path());
+  }
+
+  /**
+   * Records the decision for an item and assigns it to the pause. Refuses the item if its mount is
+   * gone or in another namespace, or if another role now has its role ID.
+   *
+   * @param alongside changes to other items' storage records that go with this write, such as the
+   *     CA chains of other issuers. They don't apply to items that are recovered themselves
+   */
+  private void decide(
+      StoredItem item,
+      NamespacedMount mount,
+      RecordComparison comparison,
+      Difference planned,
+      List<RecordChange> alongside)
+      throws IOException, InterruptedException {
+    String path = item.path();
+    Optional<NamespacedMount> live = pausePlanner.currentMounts().byUuid(mount.uuid());
+    if (live.isEmpty()
+        && !MountConflicts.hasNamespaceOf(
+            mount, pausePlanner.older, pausePlanner.currentMounts())) {
+      refuse(draft, path, MergeSkipReason.NAMESPACE_DELETED.note());
+      return;
+    }
+    if (live.isEmpty() || !live.get().namespace().equals(mount.namespace())) {
+      refuse(
+          draft,
+          path,
+          live.isPresent()
+              ? ItemProblem.MOUNT_IN_OTHER_NAMESPACE.note()
+              : ItemProblem.MOUNT_REPLACED.noteAbout(mount.path()));
+      return;
+    }
+    if (comparison.overwritesAnotherItemsRecord(items.currentRecords())) {
+      refuse(draft, path, ItemProblem.ROLE_ID_TAKEN.note());
+      return;
+    }
+
+    FullPath current = new FullPath(comparison.currentPath().orElse(path));
+    Difference difference = planned.withWrittenPaths(List.of(live.get().pathOf(current, mount)));
+    if (difference.state() != State.SAME && !live.get().pathText().equals(mount.pathText())) {
+      difference =
+          difference.withRemarks(
+              difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(live.get().path())));
+    }
+
+    PauseItem merged = PauseItem.of(path, live.get(), item, comparison);
+    ReferenceChange references = comparison.references(mount);
+    if (difference.state() == State.MISSING) {
+      references =
+          references.withDependencies(
+              Dependencies.deletedWith(item.parsedKey(), pausePlanner.older.snapshot()));
+    }
+    draft.add(path, difference, selection.hasExactPath(path), references);
+    boolean hasApi = pausePlanner.isWritableByApi.test(mount, item.parsedKey());
+    draft.assignToPause(path, PauseContent.of(merged, alongside), hasApi);
+  }
+}

@@ -1,0 +1,32 @@
+package vaultsnapshot.recovery.recover.pause;
+
+import java.util.Arrays;
+import java.util.Map;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * The items that {@link RecordPlanner} has read from the two snapshots.
+ *
+ * @param old the older snapshot's items, by item ID
+ * @param now the running cluster's items, by item ID
+ * @param currentRecords the running cluster's decrypted records at the storage keys of the old
+ *     items, by storage key
+ */
+record StoredItems(
+    Map<String, StoredItem> old, Map<String, StoredItem> now, Map<String, byte[]> currentRecords) {
+  CaRecords caRecords() {
+    return new CaRecords(old, now);
+  }
+
+  boolean hasChangedRecord(StoredItem oldItem) {
+    return oldItem.records().entrySet().stream()
+        .anyMatch(record -> !Arrays.equals(record.getValue(), currentRecords.get(record.getKey())));
+  }
+
+  /** Omits the records, so that their secrets can't end up in logs or error messages. */
+  @Override
+  public String toString() {
+    return "stored items";
+  }
+}
