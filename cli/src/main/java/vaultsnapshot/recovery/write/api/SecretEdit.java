@@ -140,9 +140,7 @@ public final class SecretEdit {
     boolean losesValue = hasValue && limits.losesCurrentVersion();
     List<Note> notes = new ArrayList<>(first);
     limits.expiryNote().ifPresent(notes::add);
-    if (!losesValue || versions.count() > 1) {
-      notes.addAll(versions.evictionBy(limits));
-    }
+    notes.addAll(secret.evictionNotes(limits, hasValue));
     State state = State.MISSING;
     if (hasValue) {
       state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
