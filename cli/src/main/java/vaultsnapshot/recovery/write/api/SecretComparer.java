@@ -1,0 +1,191 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+
+/**
+ * Compares a KV secret from the snapshot with the live secret, and chooses the write that recovers
+ * it: an undelete, a new version, or only new settings.
+ */
+public final class SecretComparer {
+  /** How the user has asked for the secret. */
+  public enum SelectedBy {
+    PREFIX,
+    /** The result has more detailed notes, and prefers an undelete to a new version. */
+    EXACT_PATH,
+    /** The result has more detailed notes, but never undeletes. */
+    EXACT_PATH_WITH_OVERWRITE
+  }
+
+  private final LiveSecret live;
+  private final SecretVersions versions;
+  private final KvSecret wanted;
+  private final SelectedBy selectedBy;
+
+  /** The version limits that apply once the secret has the wanted settings. */
+  private final KvVersionLimits limits;
+
+  public SecretComparer(LiveSecret live, KvSecret wanted, SelectedBy selectedBy) {
+    this.live = live;
+    this.versions = live.versions();
+    this.wanted = wanted;
+    this.selectedBy = selectedBy;
+    this.limits = live.limitsWith(wanted.settings());
+  }
+
+  public LiveComparison compare() throws IOException, InterruptedException {
+    Optional<JsonElement> value = live.readValue(wanted);
+    Difference settings = live.compareSettings(wanted.settings());
+    boolean undeletes = settings.state() == State.SAME && shouldUndelete();
+
+    Difference difference = undeletes ? live.undeletion() : describeWrite(value, settings);
+    difference = difference.withOmissions(settings.omissions());
+    if (live.hasMetadata() && difference.state() != State.SAME) {
+      boolean keepsHistory =
+          settings.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
+      difference =
+          difference
+              .withLiveValuesHashed(List.of(settings.liveValuesHash(), versions.current()))
+              .withEffectOnHistory(keepsHistory);
+    }
+    difference = difference.withOmissions(destroyedVersionsNotes());
+    return new LiveComparison(difference, undeletes ? live::undelete : () -> write(value));
+  }
+
+  private boolean shouldUndelete() throws IOException, InterruptedException {
+    boolean isCurrentVersion = live.versionOf(wanted).equals(Optional.of(versions.current()));
+    // A secret with its own delete_version_after gets a new version, even if the mount turns expiry
+    // off. Existing saved plans say so, and an undelete would make them outdated.
+    return selectedBy == SelectedBy.EXACT_PATH
+        && isCurrentVersion
+        && KvVersionLimits.lifetime(wanted.settings(), Json.of()).isEmpty()
+        && live.canUndelete();
+  }
+
+  private boolean writeKeepsCurrentVersion() throws IOException, InterruptedException {
+    return versions.current() == 0 || live.surelyKeepsCurrentVersion(live.currentLimits());
+  }
+
+  private void write(Optional<JsonElement> comparedValue) throws IOException, InterruptedException {
+    boolean needsVersion =
+        !live.isVersioned() || !live.hasValue(comparedValue, wanted) || newVersionStopsDeletion();
+    live.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
+  }
+
+  private Difference describeWrite(Optional<JsonElement> value, Difference settings)
+      throws IOException, InterruptedException {
+    List<FieldDiff> changedSettings = live.hasMetadata() ? settings.fields() : List.of();
+    if (live.hasValue(value, wanted)) {
+      return describeSameValue(changedSettings);
+    }
+    List<Note> notes = new ArrayList<>(newVersionNotes(changedSettings));
+    notes.addAll(live.evictionNotes(limits, value.isPresent()));
+    if (value.isEmpty()) {
+      return Difference.of(State.MISSING, notes).withFields(State.MISSING, changedSettings);
+    }
+
+    boolean losesValue = !live.isVersioned() || limits.losesCurrentVersion();
+    notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : live.keptVersionNote(limits));
+    // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
+    // to 1 and evict the older versions.
+    State state = losesValue || limits.keepsOneVersion() ? State.LOSES_VALUE : State.DIFFERENT;
+    JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
+    return Difference.of(state, notes)
+        .withFields(
+            state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), live::isSame))
+        .withFields(state, changedSettings)
+        .withFormerVersion(losesValue ? Optional.empty() : live.formerVersion(limits))
+        .withLiveValuesHashed(value.get());
+  }
+
+  /** Describes a secret with the wanted value, whose settings or deletion time may still differ. */
+  private Difference describeSameValue(List<FieldDiff> changedSettings) {
+    List<Note> notes = new ArrayList<>();
+    limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
+    boolean keepsSettings = changedSettings.isEmpty() && notes.isEmpty();
+
+    Optional<Instant> deletionTime = unwantedDeletionTime();
+    if (newVersionStopsDeletion()) {
+      notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
+      notes.addAll(versions.evictionBy(limits));
+    } else if (deletionTime.isPresent() && keepsSettings) {
+      // A new version would expire too, so only warn.
+      return Difference.of(
+          State.SAME, List.of(IntendedOmission.SCHEDULED_DELETION.note(deletionTime.get())));
+    } else if (deletionTime.isPresent()) {
+      notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
+    }
+    return Difference.ofFields(State.DIFFERENT, changedSettings)
+        .withRemarks(State.DIFFERENT, notes);
+  }
+
+  private List<Note> newVersionNotes(List<FieldDiff> changedSettings) {
+    List<Note> notes = new ArrayList<>();
+    limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
+    limits.expiryNote().ifPresent(notes::add);
+    live.versionOf(wanted)
+        .filter(versions::isDestroyed)
+        .map(SideEffect.FROM_DESTROYED_VERSION::note)
+        .ifPresent(notes::add);
+
+    boolean isFirstVersion = live.isVersioned() && versions.current() == 0;
+    if (isFirstVersion && live.hasMetadata() && changedSettings.isEmpty()) {
+      notes.add(SideEffect.HAS_NO_VERSION.note());
+    }
+    long oldNumber =
+        wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
+    if (isFirstVersion && oldNumber > 1 && selectedBy != SelectedBy.PREFIX) {
+      notes.add(SideEffect.RENUMBERED.note(oldNumber));
+    }
+    return notes;
+  }
+
+  /**
+   * Reports the destroyed versions before the snapshot's version, if the live secret's history
+   * contains that version. Otherwise, the version numbers of the two secrets are unrelated.
+   */
+  private List<Note> destroyedVersionsNotes() {
+    List<Long> destroyed = live.versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
+    if (selectedBy == SelectedBy.PREFIX || destroyed.isEmpty()) {
+      return List.of();
+    }
+    return List.of(MergeSkipReason.DESTROYED_VERSIONS.noteWithValues(destroyed));
+  }
+
+  /**
+   * Returns whether writing the same value again saves it from a scheduled deletion. Vault sets a
+   * version's deletion time when it is written, so new settings alone wouldn't.
+   */
+  private boolean newVersionStopsDeletion() {
+    return unwantedDeletionTime().isPresent() && limits.expiryNote().isEmpty();
+  }
+
+  /** Returns the current version's deletion time, unless the snapshot's version had one too. */
+  private Optional<Instant> unwantedDeletionTime() {
+    boolean wasScheduled =
+        wanted
+            .metadata()
+            .filter(version -> !version.get("deletion_time").getAsString().isEmpty())
+            .isPresent();
+    if (!live.hasMetadata() || wasScheduled) {
+      return Optional.empty();
+    }
+    return versions.deletionTime(versions.current());
+  }
+}
