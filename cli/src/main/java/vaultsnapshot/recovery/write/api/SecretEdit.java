@@ -65,7 +65,7 @@ public final class SecretEdit {
         .filter(secret::isDestroyed)
         .map(SideEffect.FROM_DESTROYED_VERSION::note)
         .ifPresent(notes::add);
-    return compare(source.data(), fields, notes);
+    return compare(source.data(), /* unroundedFields= */ fields, notes);
   }
 
   /**
@@ -79,82 +79,134 @@ public final class SecretEdit {
         SideEffect.FROM_LIVE_VERSION.note(
             version.number(), version.writtenAt().truncatedTo(ChronoUnit.SECONDS)));
     notes.addAll(adaptWarningsToFieldEdit(versions.laterWritesWarning(version.number())));
-    LiveComparison comparison = compare(value, List.of(), notes);
-    // A version that someone has deleted since the plan must not come back.
-    boolean isHeld =
+    // This value has come through the API, so any of its fields may be rounded.
+    LiveComparison comparison = compare(value, /* unroundedFields= */ List.of(), notes);
+
+    // A version that someone has deleted since the plan must not come back. The write only happens
+    // if the difference's hash is still as planned, so include this fact in the hash.
+    boolean isStillReadable =
         versions.contains(version.number(), version.writtenAt())
             && versions.isReadable(version.number());
-    return comparison.with(comparison.difference().withLiveValuesHashed(Boolean.toString(isHeld)));
+    return comparison.with(
+        comparison.difference().withLiveValuesHashed(Boolean.toString(isStillReadable)));
   }
 
-  private List<Note> adaptWarningsToFieldEdit(List<Note> reverted) {
-    return fields.isEmpty()
-        ? reverted
-        : reverted.stream()
-            .map(note -> SideEffect.HAS_LATER_VERSIONS.note(note.number(0)))
-            .toList();
+  private boolean replacesWholeValue() {
+    return fields.isEmpty();
   }
 
+  /** Writing single fields doesn't revert the later writes, so only say how many there are. */
+  private List<Note> adaptWarningsToFieldEdit(List<Note> revertsWritesWarnings) {
+    if (replacesWholeValue()) {
+      return revertsWritesWarnings;
+    }
+    List<Note> adapted = new ArrayList<>();
+    for (Note warning : revertsWritesWarnings) {
+      long writeCount = warning.number(0);
+      adapted.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
+    }
+    return adapted;
+  }
+
+  /**
+   * Compares the current value with the result of the edit.
+   *
+   * @param unroundedFields the fields of that result that haven't come through KV v2's API, which
+   *     rounds long numbers
+   */
   private LiveComparison compare(
-      JsonObject source, List<String> unroundedFields, List<Note> aboutSource)
+      JsonObject source, List<String> unroundedFields, List<Note> sourceNotes)
       throws IOException, InterruptedException {
-    boolean isVersioned = target.engine().isVersioned();
     // Read the version that check-and-set will name, even if another has followed it.
     Optional<JsonObject> current =
-        isVersioned ? target.read(secret.versions().current()) : target.readCurrent();
-    if (current.isEmpty() && !fields.isEmpty()) {
+        isVersioned() ? target.read(secret.versions().current()) : target.readCurrent();
+    if (current.isEmpty() && !replacesWholeValue()) {
       return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
     }
-    JsonObject wanted = fields.isEmpty() ? source : current.orElseThrow().deepCopy();
-    fields.forEach(field -> wanted.add(field, source.get(field)));
+    JsonObject wanted =
+        replacesWholeValue() ? source : withChosenFields(current.orElseThrow(), source);
     List<FieldDiff> edits = target.edits(current.orElseGet(JsonObject::new), wanted);
     if (current.isPresent() && edits.isEmpty()) {
       return LiveComparison.of(Difference.SAME);
     }
+
     List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteIfAny(fields));
-    notes.addAll(aboutSource);
-    notes.addAll(
-        SideEffect.MAY_ROUND_NUMBERS.noteIfAny(
-            roundedIn(wanted).stream()
-                .filter(name -> isVersioned && !unroundedFields.contains(name))
-                .toList()));
+    notes.addAll(sourceNotes);
+    notes.addAll(roundingWarning(wanted, unroundedFields));
     Difference difference =
-        isVersioned
-            ? newVersion(current.isPresent(), notes)
-            : Difference.of(State.LOSES_VALUE, notes)
-                .withRemarks(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
-                .withLiveValuesHashed(current);
-    KvSecret written = new KvSecret(target.name(), wanted, Optional.empty(), Json.of(), false);
+        isVersioned() ? describeNewVersion(current, notes) : describeKvV1Write(current, notes);
     return new LiveComparison(
-        difference.withFields(difference.state(), edits),
-        () -> secret.write(Json.of(), Optional.of(written)));
+        difference.withFields(difference.state(), edits), () -> writeValue(wanted));
   }
 
-  private Difference newVersion(boolean hasValue, List<Note> first)
+  private boolean isVersioned() {
+    return target.engine().isVersioned();
+  }
+
+  private JsonObject withChosenFields(JsonObject current, JsonObject source) {
+    JsonObject edited = current.deepCopy();
+    fields.forEach(field -> edited.add(field, source.get(field)));
+    return edited;
+  }
+
+  private List<Note> roundingWarning(JsonObject wanted, List<String> unroundedFields) {
+    if (!isVersioned()) {
+      return List.of();
+    }
+    List<String> rounded =
+        roundedIn(wanted).stream().filter(name -> !unroundedFields.contains(name)).toList();
+    return SideEffect.MAY_ROUND_NUMBERS.noteIfAny(rounded);
+  }
+
+  /** KV v1 has no history, so the write destroys the current value. */
+  private static Difference describeKvV1Write(Optional<JsonObject> current, List<Note> notes) {
+    return Difference.of(State.LOSES_VALUE, notes)
+        .withRemarks(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
+        .withLiveValuesHashed(current);
+  }
+
+  private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
     if (versions.current() == 0) {
       return Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note());
     }
+
     KvVersionLimits limits = secret.currentLimits();
-    boolean losesValue = hasValue && limits.losesCurrentVersion();
-    List<Note> notes = new ArrayList<>(first);
+    List<Note> notes = new ArrayList<>(leadingNotes);
     limits.expiryNote().ifPresent(notes::add);
-    notes.addAll(secret.evictionNotes(limits, hasValue));
-    State state = State.MISSING;
-    if (hasValue) {
-      state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
-      notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : secret.keptVersionNote(limits));
+    notes.addAll(secret.evictionNotes(limits, current.isPresent()));
+    State state;
+    if (current.isEmpty()) {
+      state = State.MISSING; // The current version is deleted or destroyed.
+    } else if (limits.losesCurrentVersion()) {
+      state = State.LOSES_VALUE;
+      notes.add(SideEffect.LOSES_VALUE.note());
+    } else {
+      state = State.DIFFERENT;
+      notes.add(secret.keptVersionNote(limits));
     }
-    // Hash no value, because a plan that is saved without keys would let its reader guess it. A
-    // version's value never changes.
+
+    // Hash which version is current instead of its value, which never changes. The reader of a plan
+    // that is saved without keys could guess a value from its hash.
+    List<Object> currentVersionId =
+        List.of(
+            target.engine().uuid(), versions.current(), versions.createdTime(versions.current()));
     return Difference.of(state, notes)
         .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
         .withFormerVersion(secret.formerVersion(limits))
-        .withLiveValuesHashed(
-            List.of(
-                target.engine().uuid(),
-                versions.current(),
-                versions.createdTime(versions.current())));
+        .withLiveValuesHashed(currentVersionId);
+  }
+
+  private void writeValue(JsonObject value) throws IOException, InterruptedException {
+    JsonObject noSettings = Json.of(); // Empty settings leave the secret's metadata alone.
+    KvSecret version =
+        new KvSecret(
+            target.name(),
+            value,
+            /* metadata= */ Optional.empty(),
+            noSettings,
+            /* isDeleted= */ false);
+    secret.write(noSettings, Optional.of(version));
   }
 }
