@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.IoRunnable;
@@ -19,6 +20,7 @@ import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
@@ -58,19 +60,21 @@ public final class RetainedVersion {
       throws IOException, InterruptedException {
     LiveSecret secret = new LiveSecret(engine, name, engine.readConfig());
     SecretVersions versions = secret.versions();
-    Optional<RetainedVersion> retained =
-        version
-            .or(() -> versions.newestAt(time))
-            .filter(number -> versions.existedAt(number, time) && !versions.isDestroyed(number))
-            // Give up if delete_version_after applies, because Vault would delete the recovered
-            // version again.
-            .filter(_ -> secret.currentLimits().expiryNote().isEmpty())
-            .map(number -> new RetainedVersion(engine, name, secret, number));
-    return retained.isEmpty()
-            || Task.runOrEmptyOnPermanentFailure(retained.get()::isMissingOrSameAsCurrent)
-                .orElse(false)
-        ? Optional.empty()
-        : retained;
+    Optional<Long> number = version.or(() -> versions.newestAt(time));
+    if (number.isEmpty()
+        || !versions.existedAt(number.get(), time)
+        || versions.isDestroyed(number.get())) {
+      return Optional.empty();
+    }
+    if (secret.currentLimits().expiryNote().isPresent()) {
+      // Vault would delete the recovered version again.
+      return Optional.empty();
+    }
+
+    RetainedVersion retained = new RetainedVersion(engine, name, secret, number.get());
+    // If the token may not read the values, trust the metadata.
+    boolean isUseful = Task.runOrEmptyOnPermanentFailure(retained::isWorthRecovering).orElse(true);
+    return isUseful ? Optional.of(retained) : Optional.empty();
   }
 
   /**
@@ -98,6 +102,7 @@ public final class RetainedVersion {
     return new LiveSecretReader(engine, name);
   }
 
+  /** Returns the notice that this version was chosen by its date, not by the snapshot's value. */
   public Note caveat() {
     return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
@@ -108,29 +113,58 @@ public final class RetainedVersion {
    * Returns empty if that isn't possible or safe, so that the value must come from the snapshot.
    */
   public Optional<WritePlan> plan() throws IOException, InterruptedException {
-    long current = secret.versions().current();
-    if (number == current) {
-      return secret.canUndelete()
-          ? Optional.of(planOf(secret.undeletion(), secret::undelete, number))
-          : Optional.empty();
+    return number == secret.versions().current() ? planUndelete() : planRollback();
+  }
+
+  private Optional<WritePlan> planUndelete() throws IOException, InterruptedException {
+    if (!secret.canUndelete()) {
+      return Optional.empty();
     }
+    return Optional.of(planOf(secret.undeletion(), secret::undelete, this::isUndeleted));
+  }
+
+  private boolean isUndeleted(SecretVersions now) throws IOException, InterruptedException {
+    // The creation time tells this version from one with the same number in a recreated secret.
+    if (now.current() != number
+        || !now.isReadable(number)
+        || !now.contains(number, secret.versions().createdTime(number))) {
+      return false;
+    }
+    // If the token may not read the value, trust the metadata.
+    return Task.runOrEmptyOnPermanentFailure(() -> read(number).isPresent()).orElse(true);
+  }
+
+  private Optional<WritePlan> planRollback() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
     if (value.isEmpty() || mayBeRounded(value.get()) || secret.currentLimits().keepsOneVersion()) {
       return Optional.empty();
     }
+    Difference difference = describeRollback(value.get());
+    Optional<JsonObject> expected = read(number);
+    return Optional.of(
+        planOf(difference, () -> rollBack(value.get()), now -> isRolledBack(now, expected)));
+  }
+
+  private Difference describeRollback(JsonObject value) throws IOException, InterruptedException {
+    KvVersionLimits limits = secret.currentLimits();
+    List<Note> notes = new ArrayList<>(secret.versions().evictionBy(limits));
+    notes.add(secret.keptVersionNote(limits));
+    notes.addAll(laterWritesWarning());
     Difference difference =
-        Difference.of(State.DIFFERENT, secret.versions().evictionBy(secret.currentLimits()))
-            .withRemarks(State.DIFFERENT, List.of(secret.keptVersionNote(secret.currentLimits())))
-            .withEffectOnHistory(secret.surelyKeepsCurrentVersion(secret.currentLimits()))
-            .withFormerVersion(secret.formerVersion(secret.currentLimits()))
-            .withRemarks(State.DIFFERENT, laterWritesWarning())
-            .withFields(
-                State.DIFFERENT,
-                FieldDiffs.ofSecret(
-                    read(current).orElseGet(JsonObject::new).asMap(),
-                    value.get().asMap(),
-                    JsonElement::equals));
-    return Optional.of(planOf(difference, () -> rollBack(value.get()), current + 1));
+        Difference.of(State.DIFFERENT, notes)
+            .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
+            .withFormerVersion(secret.formerVersion(limits));
+
+    JsonObject current = read(secret.versions().current()).orElseGet(JsonObject::new);
+    List<FieldDiff> edits =
+        FieldDiffs.ofSecret(current.asMap(), value.asMap(), JsonElement::equals);
+    return difference.withFields(State.DIFFERENT, edits);
+  }
+
+  private boolean isRolledBack(SecretVersions now, Optional<JsonObject> expected)
+      throws IOException, InterruptedException {
+    long next = secret.versions().current() + 1;
+    return now.current() == next && now.isReadable(next) && read(next).equals(expected);
   }
 
   /**
@@ -148,46 +182,41 @@ public final class RetainedVersion {
     };
   }
 
-  /**
-   * Returns a plan with the single write that makes this version's value current.
-   *
-   * @param result the secret's current version number after the write
-   */
-  private WritePlan planOf(Difference difference, IoRunnable write, long result)
-      throws IOException, InterruptedException {
-    PlannedChange change =
-        difference.asChange(new FullPath(engine.fullPath() + name), Optional.empty(), false);
-    Optional<JsonObject> value = result == number ? Optional.empty() : read(number);
-    Probe probe =
-        () -> {
-          engine.requireUnchanged();
-          KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
-          Optional<JsonObject> metadata = engine.read("metadata/" + name);
-          if (metadata.equals(secret.metadata())) {
-            return new Probe.Pending(write);
-          }
-          SecretVersions now = new SecretVersions(metadata);
-          boolean isDone =
-              now.current() == result
-                  && now.isReadable(result)
-                  && (result == number
-                      ? (now.contains(number, secret.versions().createdTime(number))
-                          && Task.runOrEmptyOnPermanentFailure(() -> read(number).isPresent())
-                              .orElse(true))
-                      : read(result).equals(value));
-          return isDone ? Probe.DONE : Probe.CHANGED;
-        };
+  /** Tells whether a secret's changed versions are the result of the planned write. */
+  @FunctionalInterface
+  private interface WriteCheck {
+    boolean isDone(SecretVersions now) throws IOException, InterruptedException;
+  }
+
+  /** Returns a plan with the single write that makes this version's value current. */
+  private WritePlan planOf(Difference difference, IoRunnable write, WriteCheck check) {
+    FullPath path = new FullPath(engine.fullPath() + name);
+    PlannedChange change = difference.asChange(path, Optional.empty(), /* pause= */ false);
+    WriteStep step =
+        WriteStep.of(
+            Phase.DATA, engine.api().namespace(), List.of(change), () -> probe(write, check));
     return new WritePlan(
-        List.of(WriteStep.of(Phase.DATA, engine.api().namespace(), List.of(change), probe)),
+        List.of(step),
         PauseContent.NOTHING,
-        List.of(),
+        /* skipped= */ List.of(),
         List.of(caveat()),
-        0,
+        /* unchanged= */ 0,
         engine.api()::ping);
   }
 
-  private void rollBack(JsonObject value) throws IOException, InterruptedException {
+  /** Reads the secret's state. This runs before the write, and again afterwards. */
+  private Probe.ItemState probe(IoRunnable write, WriteCheck check)
+      throws IOException, InterruptedException {
+    engine.requireUnchanged();
+    KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
+    Optional<JsonObject> metadata = engine.read("metadata/" + name);
+    if (metadata.equals(secret.metadata())) {
+      return new Probe.Pending(write);
+    }
+    return check.isDone(new SecretVersions(metadata)) ? Probe.DONE : Probe.CHANGED;
+  }
 
+  private void rollBack(JsonObject value) throws IOException, InterruptedException {
     long current = secret.versions().current();
     engine
         .api()
@@ -197,16 +226,15 @@ public final class RetainedVersion {
             value);
   }
 
-  /**
-   * Returns whether this version's data is missing although the metadata lists it as readable, or
-   * equals the current value.
-   */
-  private boolean isMissingOrSameAsCurrent() throws IOException, InterruptedException {
+  /** Returns whether this version still has its data, and may differ from the current value. */
+  private boolean isWorthRecovering() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
-    if (value.isEmpty()) {
-      return secret.versions().isReadable(number);
+    if (value.isPresent()) {
+      return !value.equals(read(secret.versions().current()));
     }
-    return value.equals(read(secret.versions().current()));
+    // Vault hides the data of a soft-deleted version. If a readable version has none, it is lost.
+    boolean isSoftDeleted = !secret.versions().isReadable(number);
+    return isSoftDeleted;
   }
 
   private Optional<JsonObject> read(long version) throws IOException, InterruptedException {
