@@ -311,8 +311,8 @@ final class ArchitectureTest {
     assertThat(comparing)
         .containsExactlyInAnyOrder(
             "BackupStack",
-            "Commands",
             "ConnectionErrorMapper",
+            "FailureReporter",
             "Failures",
             "LiveSecret",
             "MissingAwsCredentials",

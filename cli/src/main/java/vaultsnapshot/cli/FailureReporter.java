@@ -61,11 +61,11 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
 
   /** Our own interruptions say what state the cluster is in. The JDK's say nothing useful. */
   private void reportInterruption(Exception interruption) {
-    String detail = Objects.requireNonNullElse(interruption.getMessage(), "");
-    boolean isFromJdk = detail.isEmpty() || detail.equals("sleep interrupted");
-    String message = isFromJdk ? "Interrupted." : detail;
-    context.inform(message);
-    onFailure.accept(message);
+    String message = Objects.requireNonNullElse(interruption.getMessage(), "");
+    boolean isFromJdk = message.isEmpty() || message.equals("sleep interrupted");
+    String shown = isFromJdk ? "Interrupted." : message;
+    context.inform(shown);
+    onFailure.accept(shown);
   }
 
   private String withAdvice(Exception failure) {
