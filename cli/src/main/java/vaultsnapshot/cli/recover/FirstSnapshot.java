@@ -20,8 +20,9 @@ import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.SameClusterGuard;
 
 /**
- * Runs {@code recover} up to the plan from the snapshot that the user has selected, and then hands
- * over to a {@link SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for them.
+ * Runs the recover command up to the plan from the snapshot that the user has selected, and then
+ * hands over to a {@link SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for
+ * them.
  */
 record FirstSnapshot(
     SnapshotRecovery recovery,
