@@ -19,6 +19,9 @@ final class NumberedSeries {
   /** A job that starts to compress or encrypt its backups adds an extension. */
   private static final String MORE_EXTENSIONS = "(?:\\..*)?";
 
+  /** A year has four digits, and a whole date or a timestamp has more. */
+  private static final BigInteger MIN_YEAR = BigInteger.valueOf(1000);
+
   private final HistoryFile snapshot;
 
   /** Matches the names in the series, with a group for each number. */
@@ -36,6 +39,24 @@ final class NumberedSeries {
   /** Returns whether a file is in the series, and has a higher number than the snapshot. */
   boolean continuesWith(HistoryFile file) {
     return compareNumbers(file, snapshot) > 0;
+  }
+
+  /**
+   * Returns whether a file continues the series, and none of its numbers suggests an older backup.
+   *
+   * <p>From the year on, numbers are read from left to right, so {@code 2027-01-01} follows {@code
+   * 2026-12-31}. A number before the year can be a day, a month or a node, so none may be lower.
+   */
+  boolean clearlyContinuesWith(HistoryFile file) {
+    if (!continuesWith(file)) {
+      return false;
+    }
+    BigInteger[] ours = numbersIn(snapshot);
+    BigInteger[] theirs = numbersIn(file);
+    int count = ours.length;
+    int year = (int) Stream.of(ours).takeWhile(number -> number.compareTo(MIN_YEAR) < 0).count();
+    return IntStream.range(0, year).allMatch(index -> theirs[index].compareTo(ours[index]) >= 0)
+        && Arrays.compare(theirs, year, count, ours, year, count) >= 0;
   }
 
   /**

@@ -45,7 +45,15 @@ final class TimeMatchTest {
           v-9.snap                                | v-10.snap          | WARNS
           2026/12/30/v.snap 2026/12/31/v.snap     | 2027/01/01/v.snap  | REFUSES
           (20261230235959000000001).snap          | (20261231235959000000001).snap | WARNS
+          2027-01-30.snap 2027-01-31.snap         | 2027-02-01.snap    | REFUSES
+          2026-12-31-220000.snap 2026-12-31-230000.snap | 2027-01-01-000000.snap | REFUSES
+          v-8-2026-12-30.snap v-9-2026-12-31.snap | v-10-2027-01-01.snap | REFUSES
+          # A node's number before the date
+          vault-1-20270102.snap vault-1-20270103.snap | vault-2-20270101.snap | WARNS
+          vault-1-20270102.snap vault-1-20270103.snap | vault-2-20270104.snap | REFUSES
           # Dates that start with the day
+          01-01-2027.snap 02-01-2027.snap         | 31-12-2026.snap    | WARNS
+          01-02-2027.snap 02-02-2027.snap         | 31-01-2027.snap    | WARNS
           30-11-2026.snap 02-12-2026.snap         | 29-11-2026.snap    | WARNS
           30-11-2026.snap 02-12-2026.snap         | 03-12-2026.snap    | WARNS
           29-11-2026.snap 01-12-2026.snap 02-12-2026.snap | 30-11-2026.snap | WARNS
