@@ -97,6 +97,26 @@ public interface SnapshotHistory extends AutoCloseable {
     return positionOf(entry -> entry.location().equals(location));
   }
 
+  /** Returns the time under which the history lists the snapshot at a location. */
+  default Optional<Instant> timeOf(String location) throws IOException, InterruptedException {
+    OptionalInt position = positionOf(location);
+    return position.isPresent() ? get(position.getAsInt()).map(Entry::time) : Optional.empty();
+  }
+
+  /**
+   * Counts the snapshots after the one at a location and before a time. Copies count once, and
+   * pre-restore backups don't count.
+   */
+  default long countBetween(String location, Instant end) throws IOException, InterruptedException {
+    Instant start = timeOf(location).orElse(end);
+    return after(location).stream()
+        .filter(entry -> !entry.isPreRestoreBackup())
+        .map(Entry::time)
+        .filter(time -> time.isAfter(start) && time.isBefore(end))
+        .distinct()
+        .count();
+  }
+
   /** Returns at most {@code limit} entries, starting at a position. */
   default List<Entry> newestFirst(int start, int limit) throws IOException, InterruptedException {
     List<Entry> entries = new ArrayList<>();

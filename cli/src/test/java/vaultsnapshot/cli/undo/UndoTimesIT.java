@@ -3,16 +3,19 @@ package vaultsnapshot.cli.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
@@ -171,14 +174,35 @@ final class UndoTimesIT {
     CommandRunner cli = new CommandRunner(other, InstantSource.system());
 
     assertThat(run(cli, "undo 10:00 12:00 --dry-run").assertExitCode(0).output())
-        .containsOnlyOnce("1 other snapshot")
+        .containsOnlyOnce("1 snapshot between")
         .contains("'undo' without times");
     assertThat(run(cli, "undo 10:00 --dry-run").assertExitCode(0).output())
-        .contains("2 other snapshots");
+        .contains("2 snapshots between");
     assertThat(run(cli, "undo 10:00 12:00 --path kv/brief --dry-run").assertExitCode(2).output())
-        .contains("nothing has changed", "1 other snapshot");
+        .contains("nothing has changed", "1 snapshot between");
     assertThat(run(cli, "undo 10:00 11:00 --dry-run").assertExitCode(0).output())
         .doesNotContain("without times");
+  }
+
+  @Test
+  void copiesOfASnapshotAreNotCountedAsSnapshotsInBetween(@TempDir Path history) throws Exception {
+    for (String name : List.of("from", "between", "to")) {
+      Path snapshot = Path.of(vault.snapshot());
+      Files.copy(snapshot, history.resolve(name + "-1.snap"));
+      Files.copy(snapshot, history.resolve(name + "-2.snap"));
+      vault.write("kv/brief", "{'a':'b'}");
+      vault.delete("kv/brief");
+      // An archive's time has only whole seconds.
+      Thread.sleep(1_100);
+    }
+    CommandRunner cli = new CommandRunner(vault.variables(), InstantSource.system());
+
+    for (int copy = 1; copy <= 2; copy++) {
+      String command =
+          "undo %1$s/from-%2$d.snap %1$s/to-%2$d.snap --history %1$s --dry-run"
+              .formatted(history, copy);
+      assertThat(run(cli, command).assertExitCode(0).output()).contains("the 1 snapshot between");
+    }
   }
 
   @Test
