@@ -76,6 +76,15 @@ class LauncherTestCase(unittest.TestCase):
         file.chmod(0o755)
         return file
 
+    def with_full_disk(self, directory: pathlib.Path) -> list[str | pathlib.Path]:
+        """Returns the start of a command for which the directory has the same files, but no free space."""
+        fill = ('cd "$0" && mount -t tmpfs -o size=$(($(du -sk . | cut -f1) + 64))k tmpfs "$0" && cp -a . "$0" && cd "$OLDPWD" '
+                '|| exit; cat /dev/zero >"$0/filler" 2>/dev/null; exec "$@"')
+        command: list[str | pathlib.Path] = ["unshare", "--mount", "sh", "-c", fill, directory]
+        if not shutil.which("unshare") or self.call(*command, "true").returncode != 0:
+            self.skipTest("needs root on Linux, to mount a small disk")
+        return command
+
     def call(self, *command: str | pathlib.Path, user: int | None = None, cwd: pathlib.Path | None = None, typed: str = "",
              **variables: str | pathlib.Path | None) -> subprocess.CompletedProcess[str]:
         """Runs a command. A variable whose value is None is unset."""

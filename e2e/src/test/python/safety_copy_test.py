@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import http.client
+import http.server
 import json
 import os
 import pathlib
@@ -11,6 +13,7 @@ import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 import urllib.request
 from typing import Any
@@ -70,6 +73,28 @@ class Server:
     def stop(self) -> None:
         self.process.kill()
         self.process.wait()
+
+
+class ProxyWithoutSnapshots(http.server.BaseHTTPRequestHandler):
+    """Forwards requests to the server, but responds to the download of a snapshot with status 500."""
+
+    def forward(self) -> None:
+        status, content = 500, b'{"errors": ["no snapshot today"]}'
+        if self.path != "/v1/sys/storage/raft/snapshot":
+            connection = http.client.HTTPConnection(SafetyCopyTest.server.address.removeprefix("http://"))
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            connection.request(self.command, self.path, body, dict(self.headers))
+            response = connection.getresponse()
+            status, content = response.status, response.read()
+            connection.close()
+        self.send_response_only(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(content)))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(content)
+
+    do_GET = do_POST = do_PUT = forward  # noqa: N815
 
 
 class SafetyCopyTest(LauncherTestCase):
@@ -160,6 +185,52 @@ class SafetyCopyTest(LauncherTestCase):
         self.recover(self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own))
         self.assertEqual(1, backups(home))
 
+    def test_root_keeps_using_its_state_directory_in_another_users_home(self) -> None:
+        self.require_other_user()
+        home, own = self.directory("volume", STRANGER), self.directory("root")
+        state = self.directory(f"volume/{STATE}")
+        self.recover(self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own))
+        self.assertEqual((1, 0), (backups(home), backups(own)))
+        with self.subTest("but not the user's"):
+            os.chown(state, STRANGER, STRANGER)
+            self.recover(self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own))
+            self.assertEqual((1, 1), (backups(home), backups(own)))
+
+    def test_root_stays_out_of_the_users_home_if_the_server_fails(self) -> None:
+        self.require_other_user()
+        home, own = self.directory("user", STRANGER), self.directory("root")
+        proxy = http.server.ThreadingHTTPServer(("127.0.0.1", 0), ProxyWithoutSnapshots)
+        self.addCleanup(proxy.server_close)
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.shutdown)
+        output = self.recover(self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own),
+                              VAULT_ADDR=f"http://127.0.0.1:{proxy.server_port}")
+        self.assertRegex(output, "The backup failed.*no snapshot today")
+        self.assertEqual([], os.listdir(home))
+
+    def test_warning_names_the_directory_that_failed_last(self) -> None:
+        self.require_other_user()
+        home, own = self.directory("user", STRANGER), self.directory("root")
+        output = self.recover(*self.strace("--inject=fsync:error=EIO"), self.archive, HOME=home,
+                              JDK_JAVA_OPTIONS=passwd_home(own))
+        self.assertIn(f"Couldn't write to '{home / STATE}'", output)
+
+    def test_root_uses_the_users_home_if_its_own_is_full(self) -> None:
+        self.require_other_user()
+        home, own = self.directory("user", STRANGER), self.directory("root")
+        self.recover(*self.with_full_disk(own), self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own))
+        self.assertEqual(1, backups(home))
+
+    def test_restore_inside_the_history_uses_the_users_home_if_roots_is_full(self) -> None:
+        self.require_other_user()
+        home, own, history = self.directory("user", STRANGER), self.directory("root"), self.directory("history")
+        shutil.copy(self.snapshot, history)
+        result = self.call(*self.with_full_disk(own), self.archive, "restore", "newest", "--history", ".",
+                           "--confirm", "127.0.0.1", cwd=history, typed=self.server.key + "\n", HOME=home,
+                           JDK_JAVA_OPTIONS=passwd_home(own))
+        self.assert_exit_code(0, result)
+        self.assertEqual(1, len(list(home.glob(f"{STATE}/*-before-restore.snap"))))
+
     def test_xdg_state_home_wins_over_roots_own_home(self) -> None:
         self.require_other_user()
         home, own = self.directory("user", STRANGER), self.directory("root")
@@ -199,11 +270,13 @@ class SafetyCopyTest(LauncherTestCase):
         self.server.request("kv/app", {"value": "new"})
         return self.call(*launcher, "restore", self.snapshot, "--confirm", "127.0.0.1", typed=self.server.key + "\n", **options)
 
-    def recover(self, *launcher: str | pathlib.Path, **options: Any) -> None:  # noqa: ANN401
+    def recover(self, *launcher: str | pathlib.Path, **options: Any) -> str:  # noqa: ANN401
         self.server.request("kv/app", {"value": "new"})
-        self.assert_exit_code(0, self.call(*launcher, "recover", "kv/app", "--snapshot", self.snapshot, "--overwrite", "--yes",
-                                           typed=self.server.key + "\n", **options))
+        result = self.call(*launcher, "recover", "kv/app", "--snapshot", self.snapshot, "--overwrite", "--yes",
+                           typed=self.server.key + "\n", **options)
+        output = self.assert_exit_code(0, result)
         self.assertEqual("old", self.server.value())
+        return output
 
     def strace(self, *options: str) -> list[str]:
         """Returns the start of a command that records the calls of fsync, and the requests."""

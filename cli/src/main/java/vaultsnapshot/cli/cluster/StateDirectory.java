@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.cluster;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -9,6 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.account.HomeDirectory;
 import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.DiskSync;
 
 /** Chooses and creates the directory for the files that the CLI keeps between runs. */
@@ -18,11 +22,18 @@ public final class StateDirectory {
 
   private StateDirectory() {}
 
+  /** Stores a backup in a state directory, which may not exist yet, and returns the file. */
+  @FunctionalInterface
+  public interface Backup {
+    Path storeIn(Path directory) throws IOException, InterruptedException;
+  }
+
   /**
    * Returns the directories to try, the preferred one first.
    *
    * <p>After {@code sudo -E}, root prefers its own home. If it created {@code ~/.local} in the
-   * user's, that user's later runs couldn't save a backup.
+   * user's, that user's later runs couldn't save a backup. But root keeps a state directory that it
+   * already has there, because in a container, {@code HOME} may be the only lasting volume.
    */
   public static List<Path> candidates(CommandContext context) {
     String state = context.variables().getOrDefault("XDG_STATE_HOME", "");
@@ -33,7 +44,7 @@ public final class StateDirectory {
     Path home = context.resolveFile("~/").toAbsolutePath();
     Optional<Path> inOwnHome =
         HomeDirectory.fromPasswd()
-            .filter(_ -> isRootInAnotherUsersHome(home))
+            .filter(_ -> isRootInAnotherUsersHome(home) && !belongsToRoot(home.resolve(IN_HOME)))
             .map(own -> own.resolve(IN_HOME))
             .filter(StateDirectory::canBeCreated);
     return Stream.concat(inOwnHome.stream(), Stream.of(home.resolve(IN_HOME))).distinct().toList();
@@ -41,6 +52,41 @@ public final class StateDirectory {
 
   public static Path preferred(CommandContext context) {
     return candidates(context).getFirst();
+  }
+
+  /** Stores a backup in the first candidate that can take it. Root's own home can be full. */
+  public static Path store(CommandContext context, Backup backup)
+      throws IOException, InterruptedException {
+    List<Path> directories = candidates(context);
+    for (int index = 0; true; index++) {
+      Path directory = directories.get(index);
+      try {
+        return backup.storeIn(directory);
+      } catch (IOException failure) {
+        if (!isWriteFailure(failure) || Thread.currentThread().isInterrupted()) {
+          throw failure;
+        }
+        if (index == directories.size() - 1) {
+          throw new ExplainedException(explain(failure, directory), failure);
+        }
+      }
+    }
+  }
+
+  /** Says why a file couldn't be stored in a state directory. */
+  public static String explain(IOException failure, Path directory) {
+    if (!isWriteFailure(failure)) {
+      return Failures.messageAsSentence(failure);
+    }
+    String detail =
+        failure instanceof FileSystemException ? "" : Failures.messageAsSentence(failure) + " ";
+    return "Couldn't write to %s. %sTo use another directory, set XDG_STATE_HOME."
+        .formatted(Printable.shellWord(directory.toString()), detail);
+  }
+
+  /** The failures of the server and the network arrive explained, and those of a disk don't. */
+  private static boolean isWriteFailure(IOException failure) {
+    return !(failure instanceof ExplainedException);
   }
 
   /** Creates one of the candidates if it is missing, so that only the user can read it. */
@@ -53,9 +99,14 @@ public final class StateDirectory {
   }
 
   private static boolean isRootInAnotherUsersHome(Path home) {
+    return "root".equals(System.getProperty("user.name"))
+        && Files.exists(home)
+        && !belongsToRoot(home);
+  }
+
+  private static boolean belongsToRoot(Path path) {
     try {
-      return "root".equals(System.getProperty("user.name"))
-          && !Files.getAttribute(home, "unix:uid").equals(0);
+      return Files.getAttribute(path, "unix:uid").equals(0);
     } catch (IOException missing) {
       return false;
     }

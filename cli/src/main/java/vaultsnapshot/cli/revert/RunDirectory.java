@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.restore.DiskSync;
 
 /**
@@ -22,7 +21,6 @@ import vaultsnapshot.recovery.restore.DiskSync;
  */
 record RunDirectory(Path path) {
   static final String INSTRUCTIONS = "revert.txt";
-  static final String HOW_TO_MOVE = "To use another directory, set XDG_STATE_HOME.";
 
   /**
    * The free space that a snapshot must leave, because the disk may also hold a Vault node's data.
@@ -96,7 +94,7 @@ record RunDirectory(Path path) {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         written += length;
         if (written > maxBytes) {
-          throw new ExplainedException("The snapshots would nearly fill the disk. " + HOW_TO_MOVE);
+          throw new IOException("The snapshots would nearly fill the disk");
         }
         out.write(bytes, offset, length);
       }
