@@ -32,6 +32,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- `sam build` runs `mvn install`. An installed jar could later replace the code of another checkout. -->
     <maven.install.skip>true</maven.install.skip>
+    <!-- Otherwise, Maven takes the half-written jar of an interrupted build as up to date. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- Tests run in this directory, and its target directory gets all modules' packages and reports. -->
     <repository.root>${project.basedir}/..</repository.root>
 

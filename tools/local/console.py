@@ -94,9 +94,17 @@ def maven_errors(log):
 def _create(log):
     try:
         log.parent.mkdir(parents=True, exist_ok=True)
-        return open(log, "w")
+        # With a buffer, a full disk would fail again when the file is closed.
+        return open(log, "wb", buffering=0)
     except OSError as error:
         raise ScriptError(f"Can't write {log}: {error.strerror}.") from error
+
+
+def _append(out, line):
+    try:
+        out.write(line.encode())
+    except OSError as error:
+        raise ScriptError(f"Can't write {out.name}: {error.strerror}.") from error
 
 
 def _write_output(command, out, env, cwd, on_line):
@@ -108,7 +116,7 @@ def _write_output(command, out, env, cwd, on_line):
         if _stopping.is_set():
             raise KeyboardInterrupt
         for line in process.stdout:
-            out.write(line)
+            _append(out, line)
             text = on_line(line) if on_line else None
             if text:
                 say(text)

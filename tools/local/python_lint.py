@@ -9,7 +9,7 @@ from . import INSTALL_FOLDER
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 # Some scripts begin as shell scripts, to say what to install if Python is missing.
-PYTHON_HEADER = re.compile(rb"#!/usr/bin/env python|#!/bin/sh\n(#.*\n)*'eval' .*exec python3 ")
+PYTHON_HEADER = re.compile(rb"#!/usr/bin/env python|#!/bin/sh\n((#|'eval' ).*\n)*'eval' .*exec python3 ")
 # These have no type annotations. Don't add to this list.
 UNCHECKED = (
     "demo", "drill", "test", "vault-snapshot", "bench/recover", "bench/run",

@@ -5,6 +5,7 @@ JDK 25's AOT cache is about as fast, but before 25.0.4, Java runs its old classe
 
 from __future__ import annotations
 
+import errno
 import os
 import pathlib
 import subprocess
@@ -57,7 +58,10 @@ def _create_once(cache: pathlib.Path, java: pathlib.Path, options: list[str], ja
         classes = sample_runs.loaded_classes([str(java.absolute()), *options, "-jar", str(jar)])
         create(cache, [str(java)], str(jar), classes)
     except (OSError, subprocess.SubprocessError, console.ScriptError) as error:
-        console.say(f"{error}\nWarning: Without the cache, commands start more slowly. To retry, delete {cache}.")
+        # The error of a full disk has no path.
+        is_disk_full = isinstance(error, OSError) and error.errno == errno.ENOSPC
+        cause = f"Can't create {cache}: {os.strerror(errno.ENOSPC)}." if is_disk_full else error
+        console.say(f"{cause}\nWarning: Without the cache, commands start more slowly. To retry, delete {cache}.")
     except KeyboardInterrupt:
         cache.unlink()
         raise

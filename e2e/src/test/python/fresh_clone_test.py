@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import zipfile
 from unittest import mock
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
@@ -49,6 +50,15 @@ class FreshCloneTest(unittest.TestCase):
             "classes/vaultsnapshot/cli/Main", "classes/vaultsnapshot/recovery/Plan", "test-classes/vaultsnapshot/cli/HelpTest")]
         result = self.call("mvn", "-B", "initialize", **jdk.environment())
         self.assertEqual([], [file for file in leftovers if file.exists()], result.stdout)
+
+    def test_jar_of_an_interrupted_build_is_replaced(self) -> None:
+        self.copy_poms()
+        self.write("target/classes/vaultsnapshot/Any.class", "")
+        self.call("mvn", "-B", "jar:jar", **jdk.environment())
+        jar = self.folder / "target/vault-snapshot-lambda.jar"
+        os.truncate(jar, jar.stat().st_size // 2)
+        result = self.call("mvn", "-B", "jar:jar", **jdk.environment())
+        self.assertTrue(zipfile.is_zipfile(jar), result.stdout)
 
     def test_maven_says_why_it_skips_the_tests(self) -> None:
         self.copy_poms()

@@ -69,6 +69,14 @@ class LauncherTest(LauncherTestCase):
                 jar.chmod(0o600)
                 self.assertIn(jar.name, self.assert_failed(self.call(launcher, user=STRANGER)))
 
+    def test_deleted_working_directory_is_exit_code_3(self) -> None:
+        for launcher in self.launchers:
+            with self.subTest(launcher):
+                result = self.call("sh", "-c", 'rmdir "$PWD" && exec "$0" --version', launcher, cwd=self.directory("deleted"))
+                # The shell itself complains about getcwd, before it reads the launcher.
+                ours = [line for line in self.assert_failed(result).splitlines() if "getcwd" not in line]
+                self.assertRegex("\n".join(ours), r"\A.*working directory.*deleted.*\Z")
+
     def test_incomplete_clone_is_exit_code_3(self) -> None:
         (self.clone.parent / "tools/local/console.py").unlink()
         self.assertEqual(1, len(self.assert_failed(self.call(self.clone)).splitlines()))
@@ -87,9 +95,19 @@ class LauncherTest(LauncherTestCase):
         (self.jar.parent / "build.log").symlink_to("/dev/full")
         result = self.call(self.clone, "--version")
         self.assertRegex(result.stdout, VERSION, result.stderr)
-        self.assertRegex(result.stderr, "No space left on device\n.*Using the old jar")
+        self.assertRegex(result.stderr, "build.log: No space left on device.\n.*Using the old jar")
         with self.subTest("standard error is on that disk too"):
             self.assertRegex(self.call("sh", "-c", '"$0" --version 2>/dev/full', self.clone).stdout, VERSION)
+
+    def test_full_disk_is_reported_with_its_paths(self) -> None:
+        # The start-up cache is created from runs with these snapshots.
+        samples = "src/test/resources/openable"
+        shutil.copytree(ROOT / samples, self.clone.parent / samples)
+        self.use_maven("echo Compiling")
+        os.utime(self.jar, (0, 0))
+        output = self.assert_exit_code(0, self.call(*self.with_full_disk(self.jar.parent), self.clone, "--version"))
+        self.assertRegex(output, r"(?s)build\.log: No space left.*\.jsa: No space left")
+        self.assertNotIn("Errno", output)
 
     def test_with_jdk_survives_a_mavenrc(self) -> None:
         # Maven's script reads ~/.mavenrc like this, and its toolchains plugin tries each JAVA*_HOME.
