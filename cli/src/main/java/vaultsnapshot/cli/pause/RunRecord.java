@@ -26,8 +26,9 @@ import vaultsnapshot.recovery.plan.RunResult.Status;
  * prints it. A run with a pause also saves it next to the pause's backup of the cluster, because
  * Vault's audit log doesn't show what a pause writes.
  *
- * <p>A command has one record, which {@link #close} prints in whatever {@link Stage} it has
- * reached. If the command applies several plans, the record describes the last.
+ * <p>A command has one record, which {@link #close} prints as it is then. A plan is first recorded,
+ * and then either ends as a dry run, or is started if approved, and finished. If the command
+ * applies several plans, the record describes the last.
  */
 public final class RunRecord implements AutoCloseable {
   private final CommandContext context;
@@ -38,7 +39,10 @@ public final class RunRecord implements AutoCloseable {
   private final List<PlanRunner> runners = new ArrayList<>();
 
   private Optional<PlanReport> report = Optional.empty();
-  private Stage stage = new Stage.Planning();
+
+  /** The result to report if the command ended now. A dry run has none. */
+  private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
+
   private boolean hasStarted;
 
   /** The fields that the JSON adds to the result, in the order in which they were recorded. */
@@ -46,20 +50,6 @@ public final class RunRecord implements AutoCloseable {
 
   /** The saved record of a run with a pause, until {@link #finish} has added the result to it. */
   private Optional<Path> file = Optional.empty();
-
-  /** How far the command has come, which decides the result in the JSON. */
-  private sealed interface Stage {
-    record Planning() implements Stage {}
-
-    /** After {@link #endDryRun}. */
-    record DryRunEnded() implements Stage {}
-
-    /** After {@link #start}. A record stays in this stage if the process is killed. */
-    record Writing() implements Stage {}
-
-    /** After {@link #finish}, which a declined or outdated plan reaches without any writing. */
-    record Finished(RunResult result) implements Stage {}
-  }
 
   public RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
     this.context = context;
@@ -85,7 +75,7 @@ public final class RunRecord implements AutoCloseable {
 
   /** Ends a dry run, whose record has no result. */
   public void endDryRun() {
-    stage = new Stage.DryRunEnded();
+    result = Optional.empty();
   }
 
   /**
@@ -103,7 +93,7 @@ public final class RunRecord implements AutoCloseable {
             Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
             "startedAt",
             now());
-    stage = new Stage.Writing();
+    result = Optional.of(RunResult.of(Status.UNFINISHED));
     hasStarted = true;
   }
 
@@ -160,8 +150,8 @@ public final class RunRecord implements AutoCloseable {
   }
 
   /** Records how the plan ended, and adds that to the saved record if there is one. */
-  public void finish(RunResult result) {
-    stage = new Stage.Finished(result);
+  public void finish(RunResult end) {
+    result = Optional.of(end);
     runMetadata.addProperty("finishedAt", now());
     file.ifPresent(this::saveResult);
     file = Optional.empty();
@@ -192,7 +182,6 @@ public final class RunRecord implements AutoCloseable {
   private JsonObject document() {
     Optional<PlanJson> json = report.map(PlanJson::new);
     JsonObject document = json.map(PlanJson::plan).orElseGet(() -> PlanJson.empty(operation));
-    Optional<RunResult> result = result();
     if (result.isPresent()) {
       JsonObject fields =
           json.isPresent()
@@ -202,15 +191,6 @@ public final class RunRecord implements AutoCloseable {
       document.add("result", fields);
     }
     return document;
-  }
-
-  private Optional<RunResult> result() {
-    return switch (stage) {
-      case Stage.Planning _ -> Optional.of(RunResult.of(Status.NOT_STARTED));
-      case Stage.DryRunEnded _ -> Optional.empty();
-      case Stage.Writing _ -> Optional.of(RunResult.of(Status.UNFINISHED));
-      case Stage.Finished finished -> Optional.of(finished.result());
-    };
   }
 
   @Override

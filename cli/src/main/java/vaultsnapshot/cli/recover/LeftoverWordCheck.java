@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
 /**
- * Refuses a {@code recover} with a leftover word, before its first plan. A mount or a secret can
+ * Refuses a recover command with a leftover word, before its first plan. A mount or a secret can
  * have any name, so a word that {@link LeftoverWords} doubts is only refused if no such path
  * exists.
  *
