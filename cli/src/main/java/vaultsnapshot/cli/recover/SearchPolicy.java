@@ -275,13 +275,13 @@ final class SearchPolicy {
       remark(RemarkKind.NOTHING_AT_PATHS, search.paths());
       return giveUp();
     }
+    if (search.start() == SearchableHistory.NO_SNAPSHOT) {
+      return giveUp();
+    }
     if (searchesAbsent) {
       return Step.SEARCH;
     }
-    if (search.start() > 0 && mode.allows(Question.SEARCH_ABSENT)) {
-      return Step.ASK;
-    }
-    return giveUp();
+    return mode.allows(Question.SEARCH_ABSENT) ? Step.ASK : giveUp();
   }
 
   /**

@@ -39,6 +39,7 @@ final class SearchPolicyTest {
           script          | plan, STOPPED absent=a                          | REVIEW, EXPLAIN_ABSENT a, failure
           # Absent paths need one question, however many snapshots they take.
           script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b, plan, COMPLETE | REVIEW, ASK ABSENT ab 5, SEARCH ABSENT ab 5, REVIEW, SEARCH ABSENT b 5, REVIEW, success
+          script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b oldest | REVIEW, ASK ABSENT ab 5, SEARCH ABSENT ab 5, REVIEW, EXPLAIN_ABSENT b, failure
           terminal        | plan, COMPLETE absent=a, no                     | REVIEW, ASK ABSENT a 5, EXPLAIN_ABSENT a, failure
           terminal yes    | plan, COMPLETE absent=a, yes, exhausted         | REVIEW, ASK ABSENT a 5, SEARCH ABSENT a 5, EXPLAIN_ABSENT a, failure
           terminal        | plan, COMPLETE absent=a oldest                  | REVIEW, EXPLAIN_ABSENT a, failure
