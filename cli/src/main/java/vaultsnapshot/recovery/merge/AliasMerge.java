@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * its ID.
  *
  * <p>The merge first decides which aliases to revert or remove, and only then changes the draft.
- * Without {@link IdentityMergeOptions#overwrites}, as in a plain {@code recover}, it only brings
- * back deleted aliases.
+ * Without {@link IdentityMergeOptions#overwrites}, as in a plain {@code recover}, it only recovers
+ * deleted aliases, which can displace an entity that a login created.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
