@@ -140,10 +140,12 @@ public record TypedLine(CommandSpec command, List<String> words) {
       return "";
     }
     List<String> arguments = new ArrayList<>(namesOf(command));
-    int end = endOfOptions();
-    for (int i = 0; i < words.size(); i++) {
+    // A guess must not confirm downtime, a restore or an undo, whose period could be too long.
+    TypedLine guess = without("--confirm");
+    for (int i = 0; i < guess.words.size(); i++) {
       // The parser would read @NAME as a file of arguments.
-      arguments.add(i < end && word(i).matches("(?s)@.+") ? "@" + word(i) : word(i));
+      boolean needsEscape = i < guess.endOfOptions() && guess.word(i).matches("(?s)@.+");
+      arguments.add(needsEscape ? "@" + guess.word(i) : guess.word(i));
     }
     return " " + introduction + CommandRenderer.withoutOptions(context).line(arguments);
   }

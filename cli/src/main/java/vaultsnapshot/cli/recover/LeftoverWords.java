@@ -178,10 +178,13 @@ record LeftoverWords(TypedLine line, CommandContext context) {
           misread
               + ". Type the snapshot's time as one word, with 24 hours and an offset, as in 2026-11-22T14:00+01:00.");
     }
+    String labelAdvice =
+        lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
         misread
-            + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash. If it is a snapshot's label, put --snapshot before it."
+            + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
+            + labelAdvice
             + line.remove(index).asDryRun().suggest("To see the plan without it, run:", context));
   }
 

@@ -38,6 +38,7 @@ public record EndTime(TypedLine line, CommandContext context) {
     if (bareTime.isPresent() && isDated(from)) {
       requireClearDay(from, toIndex, bareTime.get());
     }
+    SplitTimes.refuse(line, context);
     try {
       return Optional.of(new RelativeTime(context.clock()).convert(to));
     } catch (TypeConversionException invalid) {
@@ -45,8 +46,7 @@ public record EndTime(TypedLine line, CommandContext context) {
       String advice =
           bareTime.isEmpty()
               ? ""
-              : asking(line.remove(toIndex))
-                  .suggest("To include all changes until now, omit TO:", context);
+              : line.remove(toIndex).suggest("To include all changes until now, omit TO:", context);
       throw new InvalidInputException(
           "Invalid value for TO: " + Failures.message(invalid) + advice);
     }
@@ -74,10 +74,9 @@ public record EndTime(TypedLine line, CommandContext context) {
       int fromIndex = line.positionals().getFirst();
       TypedLine meant =
           line.replace(fromIndex, fromIndex, TimeConverter.onDay(from, to)).remove(toIndex);
-      throw asking(meant)
-          .suggestAfter(
-              problem + ". If it is FROM's time, type both as one word. Otherwise, add TO's date.",
-              context);
+      throw meant.suggestAfter(
+          problem + ". If it is FROM's time, type both as one word. Otherwise, add TO's date.",
+          context);
     }
 
     OffsetDateTime start = TimeConverter.withTypedOffset(from);
@@ -91,13 +90,8 @@ public record EndTime(TypedLine line, CommandContext context) {
     boolean namesUtc = to.endsWith("Z") || to.endsWith("UTC");
     OffsetDateTime base = namesUtc ? start.withOffsetSameInstant(ZoneOffset.UTC) : start;
     OffsetDateTime meantEnd = firstAfter(base, LocalTime.ofInstant(end, ZoneOffset.UTC));
-    throw asking(line.replace(toIndex, toIndex, meantEnd.toString()))
+    throw line.replace(toIndex, toIndex, meantEnd.toString())
         .suggestAfter(problem + reason + " Add its date.", context);
-  }
-
-  /** Returns a line that asks before it writes, because a guessed period may be too long. */
-  private static TypedLine asking(TypedLine guess) {
-    return guess.without("--confirm");
   }
 
   private static OffsetDateTime firstAfter(OffsetDateTime start, LocalTime time) {

@@ -87,6 +87,7 @@ final class LeftoverWordsIT {
           secret/app/a secret/old db --overwrite --snapshot FILE      | secret/app/a 'secret/old db'
           secret/app/db –secret/app/a --overwrite                     | –secret/app/a
           secret/app/db before-upgrade --overwrite                    | put --snapshot before it
+          auth/retired/ role/web --snapshot FILE --confirm 127.0.0.1  | auth/retired/role/web
           auth/approle/ role/web --snapshot FILE                      | auth/approle/role/web
           secret/app/ --overwrite --snapshot 2026-11-23T01:30 PM      | with 24 hours
           """)

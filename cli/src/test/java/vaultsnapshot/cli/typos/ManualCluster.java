@@ -33,6 +33,8 @@ final class ManualCluster implements AutoCloseable {
     vault.enable("backups", "kv1");
     vault.enable("retired", "kv1");
     vault.write("retired/key", "{'value':'right'}");
+    vault.enable("auth/retired", "approle");
+    vault.write("auth/retired/role/web", "{}");
     vault.write("backups/vault.snap", "{'value':'right'}");
     vault.enable("auth/approle", "approle");
     vault.write("auth/approle/role/web", "{}");
@@ -46,7 +48,7 @@ final class ManualCluster implements AutoCloseable {
     Stream.of("before-apply", "before-rollback", "before-upgrade")
         .forEach(label -> store("20261122T120000Z-" + label, snapshotFile));
 
-    vault.delete("sys/mounts/retired");
+    vault.delete("sys/mounts/retired", "sys/auth/retired");
     putSecrets("wrong");
     String damaged = vault.snapshot();
     DAYS.forEach(day -> store(day + "T134200Z", damaged));
